@@ -103,6 +103,7 @@ module dev.quorate.node {
             dev.quorate.kv,
             dev.quorate.rows;
     exports dev.quorate.internal.query to
+            dev.quorate.indexes,
             dev.quorate.tables;
     exports dev.quorate.internal.remote to
             dev.quorate.kv,

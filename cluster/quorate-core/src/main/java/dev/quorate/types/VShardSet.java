@@ -52,12 +52,12 @@ public record VShardSet(Bytes bits) {
 
     /// Whether all of the other set is included.
     public boolean containsAll(VShardSet other) {
-        return other.minus(this).isEmpty();
+        return equals(other) || other.minus(this).isEmpty();
     }
 
     /// Whether there is no vShard.
     public boolean isEmpty() {
-        return size() == 0;
+        return next(0) < 0;
     }
 
     /// The number of vShards.

@@ -68,7 +68,7 @@ public final class Job {
             answers = onViews(named);
             answers.forEach(query::finish);
         }
-        return Queries.combine(
+        return RunningQuery.combine(
                         answers,
                         operation,
                         (left, right) -> operation.combine(request, left, right))
@@ -91,7 +91,7 @@ public final class Job {
                                         .map(input -> sourceOf(input, partition))
                                         .toList()));
         P result =
-                Queries.combine(
+                RunningQuery.combine(
                                 answers,
                                 round,
                                 (left, right) -> round.combine(request, left, right))
@@ -142,7 +142,8 @@ public final class Job {
 
     private List<RunningQuery.Answer> onViews(QueryRequest.Named named) {
         return callAll(partition ->
-                new QueryRequest.OnViews(partitions.get(partition).execution(), named));
+                new QueryRequest.OnViews(
+                        partitions.get(partition).execution(), named, query.dividesViews()));
     }
 
     /// Calls all partitions, and ends at the first failure.

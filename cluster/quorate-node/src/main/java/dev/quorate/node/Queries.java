@@ -9,11 +9,13 @@ import dev.quorate.internal.metadata.ClosedState;
 import dev.quorate.internal.node.boundary.HandlerScope;
 import dev.quorate.internal.node.call.BodyScope;
 import dev.quorate.internal.node.call.view.OpenSnapshot;
+import dev.quorate.internal.node.query.BoundedGather;
 import dev.quorate.internal.node.query.BuiltInQueries;
 import dev.quorate.internal.node.query.QueryHost;
 import dev.quorate.internal.node.query.QueryOptions;
 import dev.quorate.internal.node.query.RunningQuery;
 import dev.quorate.internal.node.query.ValidatedOpen;
+import dev.quorate.internal.query.BoundedOperation;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.query.Gathered;
 import dev.quorate.query.NodeOperation;
@@ -41,7 +43,6 @@ import java.util.Spliterators;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -207,7 +208,11 @@ public final class Queries {
     }
 
     /// Like [#gather], but returns what it has at the deadline.
+    @SuppressWarnings("unchecked") // its requests and results are those of the operation
     public <Q, P> Gathered<P> gatherPartial(GatherOperation<?, Q, P> operation, Q request) {
+        if (operation instanceof BoundedOperation<?, ?, ?> bounded) {
+            return attempt((BoundedOperation<?, Q, P>) bounded, request);
+        }
         if (options.consistency == QueryOptions.Consistency.ONE_MOMENT
                 && options.snapshot == null) {
             return job(
@@ -218,6 +223,19 @@ public final class Queries {
                     query.await(query.scatter(query.named(operation, request)));
             requireSnapshot();
             return gathered(query, scattered, operation, request);
+        } catch (QueryFailure failure) {
+            throw rejected(failure);
+        }
+    }
+
+    private <Q, P> Gathered<P> attempt(BoundedOperation<?, Q, P> operation, Q request) {
+        requireMayRead();
+        try {
+            Optional<Gathered.Complete<P>> result =
+                    new BoundedGather<>(host, options, operation, request).run();
+            return result.isPresent()
+                    ? result.get()
+                    : new Gathered.Partial<>(Optional.empty(), Map.of(), Receipt.NONE);
         } catch (QueryFailure failure) {
             throw rejected(failure);
         }
@@ -269,7 +287,7 @@ public final class Queries {
             Q request) {
         Receipt receipt = query.report(scattered.receipt(), /* tookLocks= */ false);
         Optional<P> value =
-                combine(
+                RunningQuery.combine(
                         scattered.answers(),
                         operation,
                         (left, right) -> operation.combine(request, left, right));
@@ -278,16 +296,6 @@ public final class Queries {
         }
         host.count(QueryHost.Event.FAILURE, 1);
         return new Gathered.Partial<>(value, scattered.missing(), receipt);
-    }
-
-    static <P> Optional<P> combine(
-            List<RunningQuery.Answer> answers,
-            QueryFunction<?, P> function,
-            BinaryOperator<P> combiner) {
-        return answers.stream()
-                .map(answer ->
-                        function.results().decode(((QueryReply.Result) answer.reply()).value()))
-                .reduce(combiner);
     }
 
     private <P> P complete(Gathered<P> gathered) {
@@ -545,6 +553,11 @@ public final class Queries {
 
     /// Begins a query that reads vShards.
     private RunningQuery begin(String name, long deadlineNanos) {
+        requireMayRead();
+        return beginCall(name, deadlineNanos);
+    }
+
+    private void requireMayRead() {
         HandlerScope.requireOutside();
         ClosedState closed = ClosedState.in(host.metadata());
         if (closed != null) {
@@ -556,7 +569,6 @@ public final class Queries {
         if (waitsForLocks && options.snapshot == null) {
             BodyScope.requireUnlocked(options.vshards);
         }
-        return beginCall(name, deadlineNanos);
     }
 
     private RunningQuery beginCall(String name, long deadlineNanos) {

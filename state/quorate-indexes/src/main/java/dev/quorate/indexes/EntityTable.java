@@ -154,7 +154,7 @@ public final class EntityTable<V> implements DeclaredTable {
                             + "; use that table to read it");
         }
         try {
-            return definition.decode(row.get(RECORD, Bytes.class));
+            return definition.decode(row.get(RECORD, Bytes.class), other);
         } catch (UnknownCommand unreadable) {
             throw new EntityException(
                     EntityException.Kind.UNSTORABLE,

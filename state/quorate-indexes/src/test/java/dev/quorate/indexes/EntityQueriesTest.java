@@ -416,7 +416,7 @@ class EntityQueriesTest {
                             documents += reader.numDocs();
                         }
                     }
-                    return documents == 5 * entities;
+                    return documents == entities;
                 });
     }
 

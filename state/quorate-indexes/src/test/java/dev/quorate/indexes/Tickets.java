@@ -123,7 +123,7 @@ final class Tickets implements AutoCloseable {
     void awaitRowsRead(long most, Function<Queries, ?> query) {
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> {
-                    AtomicLong rows = new AtomicLong();
+                    AtomicLong rows = new AtomicLong(-1);
 
                     var _ =
                             query.apply(
@@ -131,8 +131,9 @@ final class Tickets implements AutoCloseable {
                                             rows.set(
                                                     receipt.scans().stream()
                                                             .mapToLong(TableScan::rows)
-                                                            .sum())));
-                    assertThat(rows.get()).isBetween(1L, most);
+                                                            .reduce(Long::sum)
+                                                            .orElse(-1))));
+                    assertThat(rows.get()).isBetween(0L, most);
                 });
     }
 

@@ -3,14 +3,19 @@ package dev.quorate.tables;
 import dev.quorate.types.Bytes;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// An immutable list of values.
 public final class Tuple implements RowValues {
     private final @Nullable Object[] values;
 
-    private Tuple(@Nullable Object[] values) {
+    /// Null if all are 0.
+    private final int @Nullable [] nanos;
+
+    private Tuple(@Nullable Object[] values, int @Nullable [] nanos) {
         this.values = values;
+        this.nanos = nanos;
     }
 
     /// These values.
@@ -27,7 +32,25 @@ public final class Tuple implements RowValues {
         for (int i = 0; i < width; i++) {
             values[i] = row.get(i);
         }
-        return new Tuple(values);
+        return new Tuple(values, /* nanos= */ null);
+    }
+
+    /// The same values with their [#nanosOf], which are neither encoded nor compared.
+    public Tuple withNanos(IntUnaryOperator ofColumn) {
+        int[] all = null;
+        for (int i = 0; i < values.length; i++) {
+            int own = values[i] instanceof Long ? ofColumn.applyAsInt(i) : 0;
+            if (own != 0) {
+                all = all == null ? new int[values.length] : all;
+                all[i] = own;
+            }
+        }
+        return all == null && nanos == null ? this : new Tuple(values, all);
+    }
+
+    @Override
+    public int nanosOf(int column) {
+        return nanos == null ? 0 : nanos[column];
     }
 
     @Override

@@ -23,6 +23,7 @@ import dev.quorate.internal.session.SessionKey;
 import dev.quorate.internal.session.SessionedMachine;
 import dev.quorate.internal.session.StateOwner;
 import dev.quorate.internal.shard.ShardTable;
+import dev.quorate.internal.views.LaneViews;
 import dev.quorate.internal.views.LastWrites;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// One group's open state machine on its lane: applies log entries and posts the results.
@@ -379,11 +381,13 @@ final class OpenMachine {
 
     /// The subset of these vShards that the group may read now (rule Q1).
     VShardSet readable(VShardSet vshards, Query query) {
-        BitSet mask = new BitSet();
-        for (VShardId vshard : vshards.toList()) {
-            mask.set(
-                    vshard.value(),
-                    sessions.shards().isReadable(List.of(vshard), query::isFirstOwner));
+        BitSet mask = vshards.toBitSet();
+        ShardTable shards = sessions.shards();
+        Predicate<VShardId> isFirstOwner = query::isFirstOwner;
+        for (int at = mask.nextSetBit(0); at >= 0; at = mask.nextSetBit(at + 1)) {
+            if (!shards.isReadable(new VShardId(at), isFirstOwner)) {
+                mask.clear(at);
+            }
         }
         return VShardSet.of(mask);
     }
@@ -392,11 +396,22 @@ final class OpenMachine {
     long lastChange(ViewRequest.LastChange asked) {
         LastWrites writes =
                 machine instanceof LastWrites.Source source ? source.lastWrites() : null;
-        return writes != null
-                ? Math.max(
-                        sessions.lastMoveIndex(),
-                        writes.upperBound(asked.tables(), asked.vshards()))
-                : applied.index();
+        if (writes == null) {
+            return applied.index();
+        }
+        long written = writes.upperBound(asked.tables(), asked.vshards());
+        boolean isOfOtherRows = written > asked.viewIndex() && isUnwritten(asked);
+        return Math.max(sessions.lastMoveIndex(), isOfOtherRows ? asked.viewIndex() : written);
+    }
+
+    /// Rule P7.
+    private boolean isUnwritten(ViewRequest.LastChange asked) {
+        return !asked.condition().isEmpty()
+                && machine instanceof LaneViews lane
+                && lane.readOnLane(state ->
+                                state instanceof LastWrites.OfRows rows
+                                        && rows.isUnwritten(asked.condition(), asked.viewIndex()))
+                        .orElse(false);
     }
 
     /// Closes the machine, after its views.

@@ -52,6 +52,9 @@ final class QueryRunner {
     /// watches of a cluster.
     private static final int REPEATS_PER_STEP_MAX = 256;
 
+    /// The queries that run on the lane take turns with the reads of entities, as one caller.
+    private static final long BORROWERS = -3;
+
     private static final String NO_TRANSACTIONS =
             "its state machine is no TransactionalStateMachine";
 
@@ -84,10 +87,8 @@ final class QueryRunner {
     private void runInTurn(Read read, OpenMachine open, long wallMicros) {
         EffectEvaluator evaluator = open.evaluator();
         OptionalLong caller =
-                evaluator != null
-                                && (!deferred.isEmpty() || !evaluator.mayRead())
-                                && read.query().query() instanceof GroupQuery.Application(Bytes own)
-                        ? evaluator.callerOf(own)
+                evaluator != null && (!deferred.isEmpty() || !evaluator.mayRead())
+                        ? callerOf(read.query().query(), evaluator)
                         : OptionalLong.empty();
         if (caller.isPresent()) {
             deferred.add(caller.getAsLong(), read);
@@ -95,6 +96,19 @@ final class QueryRunner {
         } else {
             runNow(read, open, wallMicros);
         }
+    }
+
+    /// Empty for a query that takes none of the lane's time for handlers.
+    private OptionalLong callerOf(GroupQuery query, EffectEvaluator evaluator) {
+        if (query instanceof ViewRequest.Lend(long ticket)) {
+            ViewBorrower borrower = node.borrowers.find(ticket);
+            return borrower != null && borrower.needsMachine()
+                    ? OptionalLong.of(BORROWERS)
+                    : OptionalLong.empty();
+        }
+        return query instanceof GroupQuery.Application(Bytes own)
+                ? evaluator.callerOf(own)
+                : OptionalLong.empty();
     }
 
     private void runNow(Read read, OpenMachine open, long wallMicros) {

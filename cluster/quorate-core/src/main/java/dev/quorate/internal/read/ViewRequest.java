@@ -50,7 +50,15 @@ public sealed interface ViewRequest extends GroupQuery {
     /// after which the data has neither changed nor moved (rule Q13).
     ///
     /// @param tables those that the view is read for; empty for all
-    record LastChange(VShardSet vshards, List<String> tables) implements ViewRequest {}
+    /// @param condition of the rows that it is read for, in the machine's format; empty for all
+    /// @param viewIndex of the view's last entry; only with a condition
+    record LastChange(VShardSet vshards, List<String> tables, Bytes condition, long viewIndex)
+            implements ViewRequest {
+        /// For all rows of the tables.
+        public LastChange(VShardSet vshards, List<String> tables) {
+            this(vshards, tables, Bytes.EMPTY, 0);
+        }
+    }
 
     /// Writes what follows the prefix.
     default BytesWriter writeTo(BytesWriter out) {
@@ -64,8 +72,13 @@ public sealed interface ViewRequest extends GroupQuery {
             case Close(long snapshot) -> out.u8(4).i64(snapshot);
             case Announce(NodeId by) -> out.u8(5).i64(by.value());
             case Lend(long ticket) -> out.u8(6).i64(ticket);
-            case LastChange(VShardSet vshards, List<String> tables) ->
-                    out.u8(7).bytes(vshards.bits()).list(tables.stream().map(Bytes::utf8).toList());
+            case LastChange asked -> {
+                out.u8(7).bytes(asked.vshards().bits());
+                out.list(asked.tables().stream().map(Bytes::utf8).toList());
+                if (!asked.condition().isEmpty()) {
+                    out.bytes(asked.condition()).i64(asked.viewIndex());
+                }
+            }
         }
         return out;
     }
@@ -85,11 +98,15 @@ public sealed interface ViewRequest extends GroupQuery {
             case 4 -> new Close(in.i64());
             case 5 -> new Announce(new NodeId(in.i64()));
             case 6 -> new Lend(in.i64());
-            default -> new LastChange(new VShardSet(in.bytes()), readTexts(in));
+            default -> readLastChange(in);
         };
     }
 
-    private static List<String> readTexts(BytesReader in) {
-        return Stream.generate(in::text).limit(in.count(Integer.BYTES)).toList();
+    private static LastChange readLastChange(BytesReader in) {
+        VShardSet vshards = new VShardSet(in.bytes());
+        List<String> tables = Stream.generate(in::text).limit(in.count(Integer.BYTES)).toList();
+        return in.hasMore()
+                ? new LastChange(vshards, tables, in.bytes(), in.i64())
+                : new LastChange(vshards, tables);
     }
 }

@@ -179,16 +179,19 @@ public final class ShardTable {
     ///   not, and the table has no row of it, this replica has not applied its arrival yet
     public boolean isReadable(List<VShardId> vshards, Predicate<VShardId> isFirstOwner) {
         for (VShardId vshard : vshards) {
-            ShardRow row = row(vshard);
-            boolean isHere =
-                    row == null
-                            ? isFirstOwner.test(vshard)
-                            : row.state() == OWNED || row.state() == FROZEN;
-            if (!isHere) {
+            if (!isReadable(vshard, isFirstOwner)) {
                 return false;
             }
         }
         return true;
+    }
+
+    /// The same for one vShard.
+    public boolean isReadable(VShardId vshard, Predicate<VShardId> isFirstOwner) {
+        ShardRow row = row(vshard);
+        return row == null
+                ? isFirstOwner.test(vshard)
+                : row.state() == OWNED || row.state() == FROZEN;
     }
 
     /// Whether this step of a restore would close its vShard, and is neither a repetition nor late.

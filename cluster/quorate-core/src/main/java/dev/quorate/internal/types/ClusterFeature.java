@@ -23,7 +23,10 @@ public enum ClusterFeature {
     COMPLETE_CLOSING(ClusterVersion.V8),
 
     /// Backfills, and the check of all stored values in the background.
-    BACKFILLS(ClusterVersion.V8);
+    BACKFILLS(ClusterVersion.V8),
+    /// Requests for bounded queries on other nodes, for the validation of a query's rows, and for
+    /// gathers that divide their views.
+    SMALL_QUERIES(ClusterVersion.V8);
 
     private final int since;
 

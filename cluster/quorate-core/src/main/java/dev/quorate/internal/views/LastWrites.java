@@ -1,5 +1,6 @@
 package dev.quorate.internal.views;
 
+import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import dev.quorate.types.VShardSet;
 import java.util.Collections;
@@ -17,6 +18,13 @@ public final class LastWrites {
     public interface Source {
         /// The writes since the machine was opened; null if it does not record them.
         @Nullable LastWrites lastWrites();
+    }
+
+    /// A state from [LaneViews] that knows the rows which its latest writes have replaced.
+    public interface OfRows {
+        /// Whether no row has met a condition before or after any write since an entry. False if
+        /// that is not known.
+        boolean isUnwritten(Bytes condition, long sinceIndex);
     }
 
     private final Map<String, Long> byTable = new HashMap<>();

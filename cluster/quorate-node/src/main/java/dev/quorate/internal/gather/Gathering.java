@@ -28,7 +28,7 @@ public final class Gathering {
     private static final long PAUSE_NANOS_MAX = 200_000_000;
 
     /// A smaller part of a group is not worth a view of its own.
-    private static final int PART_VSHARDS_MIN = 64;
+    public static final int PART_VSHARDS_MIN = 64;
 
     private static final Outcome.Rejected MOVING =
             QueryFailure.temporary(

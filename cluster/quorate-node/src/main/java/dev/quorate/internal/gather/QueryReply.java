@@ -18,7 +18,7 @@ public sealed interface QueryReply {
     /// The work is done.
     ///
     /// @param value the encoded result; empty if nothing was served
-    /// @param bytes the size of a round's output
+    /// @param bytes the size of a round's output; for a gather, how many of its groups were settled
     record Result(
             Bytes value,
             long bytes,

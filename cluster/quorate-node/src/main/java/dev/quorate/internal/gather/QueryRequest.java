@@ -73,7 +73,14 @@ public record QueryRequest(
     public record OnNode(Named operation) implements Work {}
 
     /// Runs an operation on the views of a [Read], or prepares a scan of them.
-    public record OnViews(long views, Named operation) implements Work {}
+    ///
+    /// @param divides whether all query threads share the work
+    public record OnViews(long views, Named operation, boolean divides) implements Work {
+        /// For one thread.
+        public OnViews(long views, Named operation) {
+            this(views, operation, /* divides= */ false);
+        }
+    }
 
     /// Runs a round on the views of a [Read], and keeps its output.
     ///
@@ -102,8 +109,8 @@ public record QueryRequest(
         switch (work) {
             case Read read -> writeRead(out.u8(0), read);
             case OnNode(Named operation) -> writeNamed(out.u8(1), operation);
-            case OnViews(long views, Named operation) ->
-                    writeNamed(out.u8(2).i64(views), operation);
+            case OnViews(long views, Named operation, boolean divides) ->
+                    writeNamed(out.u8(divides ? 5 : 2).i64(views), operation);
             case RunRound round -> writeRound(out.u8(3), round);
             case Fetch(long execution, int list, int position) ->
                     out.u8(4).i64(execution).i32(list).i32(position);
@@ -123,10 +130,11 @@ public record QueryRequest(
     }
 
     private static Work readWork(BytesReader in) {
-        return switch (in.below(5)) {
+        return switch (in.below(6)) {
             case 0 -> readRead(in);
             case 1 -> new OnNode(readNamed(in));
             case 2 -> new OnViews(in.i64(), readNamed(in));
+            case 5 -> new OnViews(in.i64(), readNamed(in), /* divides= */ true);
             case 3 ->
                     new RunRound(
                             in.i64(),

@@ -4,6 +4,7 @@ import dev.quorate.internal.gather.QueryRequest;
 import dev.quorate.internal.node.query.QueryOptions;
 import dev.quorate.internal.query.Precondition;
 import dev.quorate.query.GatherOperation;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.Collections;
@@ -18,6 +19,17 @@ public final class PlanOptions {
     /// of `Queries.atOneMoment`.
     public static Consumer<QueryOptions> readingOnly(List<String> tables) {
         return changed -> changed.tables = List.copyOf(tables);
+    }
+
+    /// Promises also that jobs read only the rows that meet a condition; see
+    /// [dev.quorate.internal.views.LastWrites.OfRows].
+    public static Consumer<QueryOptions> readingOnly(List<String> tables, Bytes condition) {
+        return readingOnly(tables).andThen(changed -> changed.condition = condition);
+    }
+
+    /// Lets several threads read one view in the gathers of a job: for those that read many rows.
+    public static Consumer<QueryOptions> dividingViews() {
+        return changed -> changed.dividesViews = true;
     }
 
     /// Announces a short gather with a small result that each job will run. It may then travel with

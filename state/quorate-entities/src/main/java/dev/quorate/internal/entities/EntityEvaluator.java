@@ -70,6 +70,7 @@ final class EntityEvaluator implements EffectEvaluator {
     private final Handlers handlers;
     private final NodeHandlers node;
     private final int partBytes;
+    private final LaneCall.Subject queries;
     private final Overlay overlay = new Overlay();
 
     // all progress is in fields, because another thread continues after a call was detached
@@ -134,6 +135,7 @@ final class EntityEvaluator implements EffectEvaluator {
         this.handlers = handlers;
         this.node = node;
         this.partBytes = partBytes;
+        queries = new LaneCall.Subject(EntityName.of("", group.toString()), "a query of tables");
         calls = new LaneCalls(handlers, node.detached());
     }
 
@@ -606,6 +608,11 @@ final class EntityEvaluator implements EffectEvaluator {
         LaneCall.Subject subject =
                 new LaneCall.Subject(EntityName.of(call.type(), call.key()), handlers.whatOf(call));
         return new LaneCall(subject, /* isRead= */ true, rows, freezer, readDeadlineNanos);
+    }
+
+    /// A call for the present query, which reads tables.
+    LaneCall newQuery(RowSource rows, Supplier<LaneCall.View> freezer) {
+        return new LaneCall(queries, /* isRead= */ true, rows, freezer, readDeadlineNanos);
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.quorate.internal.effect.EffectEvaluator;
 import dev.quorate.internal.effect.Revision;
 import dev.quorate.internal.entity.wire.EntityRequest;
 import dev.quorate.internal.entity.wire.OutboxItem;
+import dev.quorate.internal.rows.engine.EngineReference;
 import dev.quorate.internal.rows.engine.RowSource;
 import dev.quorate.internal.rows.keyspace.EntityName;
 import dev.quorate.internal.rows.keyspace.EntityRows;
@@ -20,11 +21,13 @@ import dev.quorate.internal.rows.machine.RowHost;
 import dev.quorate.internal.rows.machine.RowMachine;
 import dev.quorate.internal.rows.machine.RowProgram;
 import dev.quorate.internal.storage.snapshot.SnapshotReader;
+import dev.quorate.internal.views.LaneViews;
 import dev.quorate.internal.views.LastWrites;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -39,7 +42,7 @@ import org.slf4j.LoggerFactory;
 
 /// The state machine of one group's entities, and perhaps of Redis keys beside them.
 public final class EntityMachine extends RowMachine
-        implements Viewable<FrozenEntities>, EffectEvaluator.Source, LastWrites.Source {
+        implements Viewable<FrozenEntities>, EffectEvaluator.Source, LastWrites.Source, LaneViews {
     private static final Logger LOG = LoggerFactory.getLogger(EntityMachine.class);
 
     /// While entries are being applied, samples are taken no more often than this.
@@ -183,6 +186,11 @@ public final class EntityMachine extends RowMachine
                                     }
 
                                     @Override
+                                    public EngineReference engine() {
+                                        return anotherReference();
+                                    }
+
+                                    @Override
                                     public void suspect(EntityName entity) {
                                         node.check().suspect(entity);
                                     }
@@ -291,18 +299,18 @@ public final class EntityMachine extends RowMachine
 
     /// Executes a read on the lane, at the present time.
     Bytes read(EntityRequest.Call call, long logMicros) {
-        Supplier<LaneCall.View> freezer =
-                () -> {
-                    FrozenRows frozen = freeze();
-                    return new LaneCall.View(frozen.view(), frozen::close);
-                };
         return read(
                 call,
                 keys().entities().source(),
                 keys().rows(),
-                freezer,
+                this::viewForCall,
                 evaluator.readMicros(logMicros),
                 Handlers.Place.REPLICA);
+    }
+
+    private LaneCall.View viewForCall() {
+        FrozenRows frozen = freeze();
+        return new LaneCall.View(frozen.view(), frozen::close);
     }
 
     /// Executes a read on any rows.
@@ -331,15 +339,26 @@ public final class EntityMachine extends RowMachine
 
     @Override
     public FrozenEntities view() {
-        FrozenRows frozen = freeze();
-        FrozenEntities view =
-                new FrozenEntities(
-                        this,
-                        handlers,
-                        detached,
-                        frozen,
-                        evaluator.readMicros(frozen.status().stampMicros()));
-        return tables == null ? view : tables.view(view);
+        return tables == null ? entitiesIn(freeze()) : tables.view(() -> entitiesIn(freeze()));
+    }
+
+    private FrozenEntities entitiesIn(FrozenRows rows) {
+        return new FrozenEntities(
+                this, handlers, detached, rows, evaluator.readMicros(rows.status().stampMicros()));
+    }
+
+    @Override
+    public <T> Optional<T> readOnLane(Function<Object, T> reader) {
+        if (tables == null) {
+            return Optional.empty();
+        }
+        LaneCall call = evaluator.newQuery(keys().entities().source(), this::viewForCall);
+        LaneRows rows = new LaneRows(call);
+        try (FrozenEntities state = tables.onLane(entitiesIn(rowsThrough(rows)), rows)) {
+            Optional<T> result = evaluator.calls.query(call, () -> reader.apply(state));
+            requireKept();
+            return result;
+        }
     }
 
     /// Opens an entity for a test, until the next entry.

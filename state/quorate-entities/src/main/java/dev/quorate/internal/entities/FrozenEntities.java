@@ -59,7 +59,7 @@ public class FrozenEntities implements MaskedReader, AutoCloseable {
     }
 
     /// The rows, until the view is closed.
-    protected final FrozenRows rows() {
+    public final FrozenRows rows() {
         return frozen;
     }
 

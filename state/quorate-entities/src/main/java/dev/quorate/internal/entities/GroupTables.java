@@ -1,12 +1,14 @@
 package dev.quorate.internal.entities;
 
 import dev.quorate.api.StateScan;
+import dev.quorate.internal.rows.engine.EngineReference;
 import dev.quorate.internal.rows.keyspace.EntityName;
 import dev.quorate.internal.rows.keyspace.KeyMarks;
 import dev.quorate.internal.rows.keyspace.RowObserver;
 import dev.quorate.internal.rows.machine.FrozenRows;
 import dev.quorate.internal.views.LastWrites;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /// The tables of entities in one replica. Its lane calls the methods, of which none waits or fails
 /// (rule X1).
@@ -17,6 +19,9 @@ public interface GroupTables extends RowObserver {
         KeyMarks mark(Set<String> types);
 
         FrozenRows freeze();
+
+        /// The engine of the rows, without the group's buffer; the caller closes the reference.
+        EngineReference engine();
 
         /// A query could not read an entity. Any thread.
         void suspect(EntityName entity);
@@ -37,8 +42,11 @@ public interface GroupTables extends RowObserver {
     /// The rows and their marks are durable up to an entry.
     void durable(long index);
 
-    /// Adds the tables to a view that was just opened, and takes it over.
-    FrozenEntities view(FrozenEntities entities);
+    /// Opens a view of the entities, and adds the tables to it.
+    FrozenEntities view(Supplier<FrozenEntities> opener);
+
+    /// Adds the tables to the present entities for one bounded query, and takes them over.
+    FrozenEntities onLane(FrozenEntities entities, LaneRows lane);
 
     /// Adds the comparison of the indexes with their rows to a scan that was just opened.
     StateScan scan(StateScan rows);

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -132,6 +133,24 @@ final class LaneCalls {
         } catch (NotYet waits) {
             ofReads.count();
             throw waits;
+        }
+    }
+
+    /// Executes a bounded query, in the slice of the reads.
+    ///
+    /// @return empty while an earlier one of this group is detached
+    <T> Optional<T> query(LaneCall call, Supplier<T> reader) {
+        if (node.has(call.subject)) {
+            return Optional.empty();
+        }
+        ofReads.start();
+        try {
+            Optional<T> result = run(call, () -> Optional.of(reader.get()));
+            ofReads.count();
+            return result;
+        } catch (RuntimeException failure) {
+            ofReads.count();
+            throw failure;
         }
     }
 

@@ -10,9 +10,9 @@ import dev.quorate.tables.Table;
 import dev.quorate.tables.Tuple;
 import dev.quorate.tables.ValueType;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.lucene.document.BinaryDocValuesField;
@@ -24,18 +24,32 @@ import org.apache.lucene.index.Term;
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
-/// One index of a table, with a Lucene document for each entity. Indexes have documents of their
-/// own, so one is added or changed without the others. There are three kinds:
+/// One index of a table, with an entry for each entity. Indexes have entries of their own, so one
+/// is added or changed without the others. There are three kinds:
 ///
-/// - An ordered one has an [IndexTerm] for each direction, also for null.
-/// - That of a vector, a shape or a text has no document for null.
+/// - An ordered one is rows of the engine, also for null: see [TermLayout].
+/// - That of a vector, a shape or a text is Lucene documents, and has none for null.
 /// - All folded texts of a table share one, so that a search finds words in any of them.
 ///
-/// @param field names it in Lucene
+/// @param field names it in its store
 /// @param termFormat of its texts, see [TermFormat]; 0 if it has none
-record ColumnIndex(TableDefinition table, List<Column> columns, String field, long termFormat) {
+/// @param filters the further columns whose values the documents of a text have (rule P5)
+/// @param columnNames names it in receipts
+record ColumnIndex(
+        TableDefinition table,
+        List<Column> columns,
+        String field,
+        long termFormat,
+        List<Column> filters,
+        String columnNames) {
     ColumnIndex(TableDefinition table, List<Column> columns, String field) {
-        this(table, columns, field, TermFormat.of(columns.getFirst().search()));
+        this(
+                table,
+                columns,
+                field,
+                TermFormat.of(columns.getFirst().search()),
+                isText(columns.getFirst()) ? filtersOf(table) : List.of(),
+                columns.stream().map(Column::name).collect(Collectors.joining(",")));
     }
 
     /// The term that all documents of an index have, and their doc values.
@@ -47,12 +61,12 @@ record ColumnIndex(TableDefinition table, List<Column> columns, String field, lo
     /// The term of the documents with a value that does not fit, and the description of that value.
     static final String UNFIT = "unfit";
 
-    /// Changes the hashes of ordered indexes, so that a comparison replaces terms of another
-    /// format.
-    private static final long TERM_FORMAT = 2;
+    private static final Set<ValueType> FILTER_TYPES =
+            Set.of(ValueType.STRING, ValueType.LONG, ValueType.BOOLEAN, ValueType.BYTES);
 
     /// What an index has of one entity.
     ///
+    /// @param values of its columns, and then of its filters
     /// @param unfit describes a value that reads as null; empty for none
     record Entry(Tuple values, String unfit, boolean isUnreadable, long hash) {}
 
@@ -76,6 +90,22 @@ record ColumnIndex(TableDefinition table, List<Column> columns, String field, lo
         return all;
     }
 
+    private static boolean isText(Column column) {
+        return column.type() == ValueType.STRING && column.search() != Column.Search.NONE;
+    }
+
+    /// The first columns of the ordered indexes, as far as they may name a tenant. Each change of
+    /// one indexes the texts again, so times and amounts are left out.
+    private static List<Column> filtersOf(TableDefinition table) {
+        return table.indexed().stream()
+                .map(List::getFirst)
+                .filter(one ->
+                        hasTerms(one) && FILTER_TYPES.contains(one.type()) && !table.hasNanos(one))
+                .distinct()
+                .sorted(Comparator.comparing(Column::name))
+                .toList();
+    }
+
     private static String fieldsOf(TableDefinition table, List<Column> columns) {
         return columns.stream()
                 .map(one -> LuceneFields.name(table.declared(), one))
@@ -87,11 +117,6 @@ record ColumnIndex(TableDefinition table, List<Column> columns, String field, lo
         return column.search() == Column.Search.NONE && column.element().type().isOrdered();
     }
 
-    /// Names it in receipts.
-    String columnNames() {
-        return columns.stream().map(Column::name).collect(Collectors.joining(","));
-    }
-
     String name() {
         return table.declared().name() + "." + columnNames();
     }
@@ -99,7 +124,8 @@ record ColumnIndex(TableDefinition table, List<Column> columns, String field, lo
     /// What a stored index must have been built with (rules X5, X10 and X15).
     String fingerprint(KeyMarks.Frozen marks) {
         long code = table.classesHash() + termFormat;
-        for (Column column : columns) {
+        for (int i = 0; i < width(); i++) {
+            Column column = columnAt(i);
             code = Hash64.of(code, column.name().hashCode());
             if (table.contents().get(column.name()) instanceof Computation computed) {
                 code = Hash64.of(code, computed.codeHash());
@@ -119,9 +145,20 @@ record ColumnIndex(TableDefinition table, List<Column> columns, String field, lo
         return "audit " + field;
     }
 
-    /// The field of its terms in one direction.
-    String termField(boolean isDescending) {
-        return field + (isDescending ? " descending" : " ascending");
+    /// The field of the values of one of its filters.
+    String filterField(Column filter) {
+        return field + " where " + LuceneFields.name(table.declared(), filter);
+    }
+
+    /// The number of values in an entry.
+    private int width() {
+        return columns.size() + filters.size();
+    }
+
+    private Column columnAt(int position) {
+        return position < columns.size()
+                ? columns.get(position)
+                : filters.get(position - columns.size());
     }
 
     /// Whether filters and orders can use it.
@@ -131,7 +168,12 @@ record ColumnIndex(TableDefinition table, List<Column> columns, String field, lo
 
     /// Whether an entity may have several terms.
     boolean hasList() {
-        return columns.stream().anyMatch(one -> one.type() == ValueType.LIST);
+        for (Column column : columns) {
+            if (column.type() == ValueType.LIST) {
+                return true;
+            }
+        }
+        return false;
     }
 
     Term idOf(String key) {
@@ -153,12 +195,26 @@ record ColumnIndex(TableDefinition table, List<Column> columns, String field, lo
                     isUnreadable[0] |= column.isEmpty();
                     unfit.found(one, column, cause);
                 };
-        Tuple values = Tuple.copyOf(i -> row.get(columns.get(i), noting), columns.size());
+        // the ordered index of a filter reports its values that do not fit
+        Tuple values =
+                Tuple.copyOf(
+                                i ->
+                                        row.get(
+                                                columnAt(i),
+                                                i < columns.size() ? noting : (_, _, _) -> {}),
+                                width())
+                        .withNanos(i -> table.hasNanos(columnAt(i)) ? row.nanosOf(columnAt(i)) : 0);
         if (!isOrdered() && causes.isEmpty() && isAllNull(values)) {
             return null;
         }
-        long hash = Hash64.of(values.encode());
-        hash = isOrdered() ? Hash64.of(hash, TERM_FORMAT) : hash + termFormat;
+        long hash = Hash64.of(values.encode()) + termFormat;
+        for (int i = 0; i < width(); i++) {
+            if (i >= columns.size()) {
+                hash = Hash64.of(hash, columnAt(i).name().hashCode());
+            } else if (table.hasNanos(columns.get(i))) {
+                hash = Hash64.of(hash, values.nanosOf(i));
+            }
+        }
         return causes.isEmpty()
                 ? new Entry(values, "", /* isUnreadable= */ false, hash)
                 : new Entry(
@@ -173,10 +229,11 @@ record ColumnIndex(TableDefinition table, List<Column> columns, String field, lo
         return "unreadable " + field;
     }
 
-    private static boolean isAllNull(Tuple values) {
-        return IntStream.range(0, values.width()).allMatch(values::isNull);
+    private boolean isAllNull(Tuple values) {
+        return IntStream.range(0, columns.size()).allMatch(values::isNull);
     }
 
+    /// For an index that is not ordered.
     Document documentOf(String key, Entry entry) {
         Document document = new Document();
         document.add(new StringField(RowDocuments.ID, idOf(key).bytes(), Field.Store.NO));
@@ -190,20 +247,8 @@ record ColumnIndex(TableDefinition table, List<Column> columns, String field, lo
                             Field.Store.NO));
             document.add(new BinaryDocValuesField(UNFIT, new BytesRef(entry.unfit())));
         }
-        if (!isOrdered() || !entry.unfit().isEmpty()) {
-            document.add(new BinaryDocValuesField(KEY, new BytesRef(key)));
-        }
-        if (isOrdered()) {
-            addTerms(document, key, entry.values(), IndexTerm.empty(/* isDescending= */ false), 0);
-            if (columns.size() > 1 || !hasList()) {
-                addTerms(
-                        document,
-                        key,
-                        entry.values(),
-                        IndexTerm.empty(/* isDescending= */ true),
-                        0);
-            }
-        } else if (!isAllNull(entry.values())) {
+        document.add(new BinaryDocValuesField(KEY, new BytesRef(key)));
+        if (!isAllNull(entry.values())) {
             document.add(
                     new StringField(
                             RowDocuments.PART,
@@ -219,26 +264,14 @@ record ColumnIndex(TableDefinition table, List<Column> columns, String field, lo
                             value);
                 }
             }
+            for (int i = columns.size(); i < width(); i++) {
+                document.add(
+                        new StringField(
+                                filterField(columnAt(i)),
+                                IndexTerm.EMPTY.with(columnAt(i), entry.values().get(i)).bytes(),
+                                Field.Store.NO));
+            }
         }
         return document;
-    }
-
-    /// A list has a term for each element; an empty one counts as null.
-    private void addTerms(
-            Document document, String key, Tuple values, IndexTerm start, int column) {
-        if (column == columns.size()) {
-            document.add(
-                    new StringField(
-                            termField(start.isDescending()), start.withKey(key), Field.Store.NO));
-            return;
-        }
-        Object value = values.get(column);
-        List<?> elements =
-                value instanceof List<?> list
-                        ? (list.isEmpty() ? Collections.singletonList(null) : list)
-                        : Collections.singletonList(value);
-        for (Object element : elements) {
-            addTerms(document, key, values, start.with(columns.get(column), element), column + 1);
-        }
     }
 }

@@ -6,11 +6,27 @@ import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.types.Bytes;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// A definition as the caller of a query sees it.
-record DefinitionSource(TableDefinition table, boolean countsUnfitAsNull) implements EntitySource {
+record DefinitionSource(TableDefinition table, boolean countsUnfitAsNull, @Nullable Decoded row)
+        implements EntitySource {
+    DefinitionSource(TableDefinition table, boolean countsUnfitAsNull) {
+        this(table, countsUnfitAsNull, /* row= */ null);
+    }
+
+    /// The record of one row, and its value until the application takes that.
+    record Decoded(Bytes record, AtomicReference<@Nullable Object> value) {}
+
+    @Override
+    public EntitySource ofRow(Bytes record) {
+        return new DefinitionSource(
+                table, countsUnfitAsNull, new Decoded(record, new AtomicReference<>()));
+    }
+
     @Override
     public String name() {
         return table.declared().name();
@@ -28,9 +44,14 @@ record DefinitionSource(TableDefinition table, boolean countsUnfitAsNull) implem
 
     @Override
     public boolean isIndexed(String column) {
-        return table.indexed().stream()
-                .flatMap(List::stream)
-                .anyMatch(one -> one.name().equals(column));
+        for (List<Column> columns : table.indexed()) {
+            for (Column one : columns) {
+                if (one.name().equals(column)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     @Override
@@ -40,10 +61,15 @@ record DefinitionSource(TableDefinition table, boolean countsUnfitAsNull) implem
     }
 
     @Override
-    public @Nullable Object derive(Column column, Bytes record) {
+    public @Nullable Object derive(Column column) {
+        Decoded own = Objects.requireNonNull(row);
         try {
+            Object value =
+                    own.value()
+                            .updateAndGet(known ->
+                                    known == null ? table.<Object>decode(own.record()) : known);
             Object component =
-                    table.component(column, () -> Bytes.EMPTY, () -> table.<Object>decode(record));
+                    table.component(column, () -> Bytes.EMPTY, () -> Objects.requireNonNull(value));
             return component == null ? null : ColumnValues.of(column, component);
         } catch (UnknownCommand unreadable) {
             throw new InvalidInput(

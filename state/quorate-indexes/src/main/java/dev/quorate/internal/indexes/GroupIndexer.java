@@ -1,7 +1,7 @@
 package dev.quorate.internal.indexes;
 
+import dev.quorate.api.StorageFull;
 import dev.quorate.internal.machine.GoneBack;
-import dev.quorate.internal.tables.store.DocumentSets;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.types.GroupId;
 import java.io.IOException;
@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the steps of one replica's [OpenIndex] in the background, and repairs it. The lane only
-/// hands over rows and takes readers, so it never waits for Lucene (rule X1). Thread-safe.
+/// Runs the steps of one [OpenIndex] in the background, and repairs it. The lane only hands over
+/// rows and takes what is pinned, so it never waits for a step (rule X1). Thread-safe.
 final class GroupIndexer {
     private static final Logger LOG = LoggerFactory.getLogger(GroupIndexer.class);
 
@@ -77,10 +77,10 @@ final class GroupIndexer {
 
     private final GroupId group;
     private final IndexEnvironment environment;
+    private final IndexStore.Place place;
     private final List<ColumnIndex> indexes;
     private final UnfitValues unfit;
     private final BooleanSupplier isDiskLow;
-    private final DocumentSets sets = new DocumentSets();
 
     private volatile long durableIndex;
     private volatile long awaitedIndex = Long.MAX_VALUE;
@@ -111,11 +111,13 @@ final class GroupIndexer {
     GroupIndexer(
             GroupId group,
             IndexEnvironment environment,
+            IndexStore.Place place,
             List<ColumnIndex> indexes,
             UnfitValues unfit,
             BooleanSupplier isDiskLow) {
         this.group = group;
         this.environment = environment;
+        this.place = place;
         this.indexes = indexes;
         this.unfit = unfit;
         this.isDiskLow = isDiskLow;
@@ -151,7 +153,7 @@ final class GroupIndexer {
                 && (service == Service.STOPPED
                         || progress == Progress.REACHED_OLD_ROWS
                         || repair != Repair.NONE
-                        || (published != null && !published.files().damage().isEmpty()));
+                        || (published != null && !published.isIntact()));
     }
 
     /// A check has found a wrong index.
@@ -177,9 +179,7 @@ final class GroupIndexer {
 
     /// The newest reader, which the caller closes; null if there is none.
     synchronized @Nullable PinnedIndex pin() {
-        return published == null || !published.files().damage().isEmpty()
-                ? null
-                : published.retain();
+        return published == null || !published.isIntact() ? null : published.retain();
     }
 
     private synchronized void publish(@Nullable PinnedIndex next) {
@@ -317,11 +317,19 @@ final class GroupIndexer {
             return step(due);
         } catch (GoneBack _) {
             release();
-            return -1; // the machine is being opened again
+            closeIndex();
+            synchronized (this) {
+                service = Service.STOPPED;
+                repair = due.compareTo(repair) > 0 ? due : repair;
+            }
+            return -1; // the next rows are those that the engine has kept
         } catch (IOException | RuntimeException | VirtualMachineError thrown) {
             boolean isDamaged =
-                    (isOpening && open == null && !(thrown instanceof LockObtainFailedException))
-                            || (open != null && !open.files.damage().isEmpty());
+                    (isOpening
+                                    && open == null
+                                    && !(thrown instanceof LockObtainFailedException
+                                            || thrown instanceof StorageFull))
+                            || (open != null && !open.store.damage().isEmpty());
             closeIndex();
             synchronized (this) {
                 failed(
@@ -340,16 +348,16 @@ final class GroupIndexer {
     private long step(Repair asked) throws IOException {
         long begunNanos = environment.nanos();
         Repair due = asked;
-        if (open != null && !open.files.damage().isEmpty()) {
-            failed(open.files.damage());
+        if (open != null && !open.store.damage().isEmpty()) {
+            failed(open.store.damage());
             due = Repair.REBUILD;
         }
         if (due == Repair.REBUILD) {
             closeIndex();
-            environment.remove(group);
+            place.remove();
         }
         if (open == null && current != null) {
-            open = new OpenIndex(group, environment, indexes, unfit);
+            open = new OpenIndex(place, environment, indexes, unfit);
         }
         OpenIndex index = open;
         if (index == null) {
@@ -370,22 +378,18 @@ final class GroupIndexer {
         if (!repaired.isEmpty()) {
             failed(repaired);
         }
-        committedPosition = Math.max(committedPosition, index.commit(durableIndex));
-        if (index.needsCommit() && !isPaused) {
+        committedPosition = Math.max(committedPosition, index.store.commit(durableIndex));
+        if (index.store.needsCommit() && !isPaused) {
             commitWhenDue(index);
         }
-        bytes = index.bytes();
+        bytes = index.store.bytes();
         unfitByIndex = index.unfit();
         synchronized (this) {
             if (service != Service.STOPPED || !isDiskLow.getAsBoolean()) {
                 service = index.isOutdated() && !isPaused ? Service.OUTDATED : Service.SERVING;
                 retryNanos = 0;
             }
-            publish(
-                    repair == Repair.NONE
-                            ? new PinnedIndex(index.reader(), index.state(), index.files, sets)
-                                    .retain()
-                            : null);
+            publish(repair == Repair.NONE ? index.store.pin() : null);
         }
         if (isPaused) {
             return environment.pace().lagNanos();
@@ -402,10 +406,10 @@ final class GroupIndexer {
     private void commitWhenDue(OpenIndex index) throws IOException {
         long waitNanos = commitNanos + environment.pace().commitNanos() - environment.nanos();
         if (waitNanos <= 0) {
-            index.prepareCommit();
+            index.store.prepareCommit();
             commitNanos = environment.nanos();
-            awaitedIndex = index.awaitedIndex();
-            committedPosition = Math.max(committedPosition, index.commit(durableIndex));
+            awaitedIndex = index.store.awaitedIndex();
+            committedPosition = Math.max(committedPosition, index.store.commit(durableIndex));
             return;
         }
         synchronized (this) {

@@ -31,6 +31,7 @@ public final class HostedTables implements TableHost {
     /// The names of the tables of collections.
     final List<String> collections = new ArrayList<>();
 
+    private final Map<String, List<ColumnIndex>> byTable = new HashMap<>();
     private final Map<String, List<String>> byType = new HashMap<>();
     private final Map<GroupId, ReplicaTables> replicas = new ConcurrentSkipListMap<>();
 
@@ -50,7 +51,8 @@ public final class HostedTables implements TableHost {
                         "there are two tables " + name + ": declare one with all columns");
             }
             byType.computeIfAbsent(table.type().name(), _ -> new ArrayList<>()).add(name);
-            indexes.addAll(ColumnIndex.of(table));
+            byTable.put(name, ColumnIndex.of(table));
+            indexes.addAll(indexesOf(table.table()));
             if (table.collection() != null) {
                 collections.add(name);
             }
@@ -58,9 +60,7 @@ public final class HostedTables implements TableHost {
     }
 
     List<ColumnIndex> indexesOf(Table asked) {
-        return indexes.stream()
-                .filter(one -> one.table().declared().name().equals(asked.name()))
-                .toList();
+        return byTable.getOrDefault(asked.name(), List.of());
     }
 
     List<String> tablesOf(String type) {
@@ -109,13 +109,19 @@ public final class HostedTables implements TableHost {
                 new ReplicaTables(
                         this, group, machine, environment, () -> context.get().isDiskLow());
         replicas.put(group, opened);
-        GroupIndexer indexer = opened.indexer();
-        if (indexer != null) {
+        List<GroupIndexer> indexers = opened.indexers();
+        if (hasIndexes() && indexes.stream().allMatch(ColumnIndex::isOrdered)) {
+            discard(group); // the files of an earlier program
+        }
+        if (!indexers.isEmpty()) {
             afterLastUse(
                     group,
                     () -> {
-                        indexer.start();
-                        return indexer.ended;
+                        indexers.forEach(GroupIndexer::start);
+                        return CompletableFuture.allOf(
+                                indexers.stream()
+                                        .map(one -> one.ended)
+                                        .toArray(CompletableFuture<?>[]::new));
                     });
         }
         return opened;
@@ -131,7 +137,7 @@ public final class HostedTables implements TableHost {
 
     void closed(GroupId group, ReplicaTables replica, boolean removes) {
         if (replicas.remove(group, replica)) {
-            Optional.ofNullable(replica.indexer()).ifPresent(GroupIndexer::close);
+            Optional.ofNullable(replica.indexes).ifPresent(ReplicaIndexes::close);
             if (removes) {
                 discard(group);
             }
@@ -171,7 +177,7 @@ public final class HostedTables implements TableHost {
         long bytes = 0;
         boolean isOutdated = false;
         for (ReplicaTables replica : replicas.values()) {
-            replica.progress()
+            (replica.indexes == null ? List.<TableReport.Index>of() : replica.indexes.progress())
                     .forEach(one ->
                             progress.merge(
                                     one.name(),
@@ -185,8 +191,7 @@ public final class HostedTables implements TableHost {
                                                             a.buildingSeconds(),
                                                             b.buildingSeconds()))));
             replica.unfit.all().forEach(unfit::putIfAbsent);
-            GroupIndexer indexer = replica.indexer();
-            if (indexer != null) {
+            for (GroupIndexer indexer : replica.indexers()) {
                 bytes += indexer.bytes();
                 indexer.unfit().forEach(unfit::putIfAbsent);
                 isOutdated |= indexer.isOutdated();

@@ -5,13 +5,16 @@ import dev.quorate.internal.tables.store.VerifiedDirectory;
 import dev.quorate.internal.types.PrintableText;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.lucene.store.AlreadyClosedException;
 import org.jspecify.annotations.Nullable;
 
@@ -27,22 +30,41 @@ final class IndexCheck implements StateScan {
     private static final int PAGE_COST = 2_048;
 
     private final StateScan rows;
-    private final IndexedView view;
-    private final GroupIndexer indexer;
-    private final VerifiedDirectory.Scrub files;
+    private final FrozenIndexes view;
+    private final Function<ColumnIndex, GroupIndexer> indexers;
+    private final VerifiedDirectory.@Nullable Scrub files;
+
+    /// Any index in Lucene, for the repair of its files; null for none.
+    private final @Nullable ColumnIndex inFiles;
+
     private final Queue<ColumnIndex> indexes;
     private boolean hasRows = true;
     private boolean hasRepaired;
     private int vshard;
     private @Nullable Bytes after;
 
+    /// The entities that are compared now, and the indexes that have not had them yet. These share
+    /// the decoded values.
+    private StoredTable.@Nullable Page page;
+
+    private final Queue<ColumnIndex> pending = new ArrayDeque<>();
+
+    /// The first later vShard that any index has found to be used.
+    private int nextUsed = VShardId.COUNT;
+
     /// @param view has rows of its own
-    IndexCheck(StateScan rows, IndexedView view, List<ColumnIndex> indexes, GroupIndexer indexer) {
+    IndexCheck(
+            StateScan rows,
+            FrozenIndexes view,
+            List<ColumnIndex> indexes,
+            Function<ColumnIndex, GroupIndexer> indexers) {
         this.rows = rows;
         this.view = view;
-        this.indexer = indexer;
+        this.indexers = indexers;
         this.indexes = new ArrayDeque<>(indexes);
-        files = view.pinned.files().scrub();
+        PinnedIndex.Documents documents = view.pins.documents();
+        files = documents == null ? null : documents.files().scrub();
+        inFiles = indexes.stream().filter(one -> !one.isOrdered()).findFirst().orElse(null);
     }
 
     @Override
@@ -54,12 +76,15 @@ final class IndexCheck implements StateScan {
         }
         long bytes = 0;
         try {
-            bytes = files.next(bytesMax);
+            bytes = files == null ? 0 : files.next(bytesMax);
             while (bytes < bytesMax && !indexes.isEmpty()) {
-                bytes += comparePage(indexes.element(), Math.max(1, bytesMax / ROW_COST));
+                bytes += comparePage(Math.max(1, bytesMax / ROW_COST));
             }
         } catch (IOException | UncheckedIOException | QueryFailure failure) {
-            repair(GroupIndexer.Repair.REBUILD, String.valueOf(failure.getMessage()));
+            repair(
+                    Objects.requireNonNull(inFiles),
+                    GroupIndexer.Repair.REBUILD,
+                    String.valueOf(failure.getMessage()));
         } catch (AlreadyClosedException _) {
             indexes.clear();
             bytes = 0; // it is being rebuilt
@@ -67,55 +92,87 @@ final class IndexCheck implements StateScan {
         return new Page(List.of(), bytes, hasRepaired || bytes == 0);
     }
 
-    private long comparePage(ColumnIndex index, int rowsMax) throws IOException {
-        // an audit finds the same differences, and repairs them while the index serves
-        boolean isDue = vshard < view.progressOf(index).vshards() && !view.isAudited(index);
-        Set<String> changed = isDue ? view.changedIn(index) : null;
-        if (changed == null) {
-            indexes.remove();
-            vshard = 0;
-            return 1;
+    /// Compares one index of the first table with one page.
+    private long comparePage(int rowsMax) throws IOException {
+        TableDefinition table = indexes.element().table();
+        if (pending.isEmpty()) {
+            indexes.stream().filter(one -> isOf(table, one) && isDue(one)).forEach(pending::add);
+            if (pending.isEmpty()) {
+                indexes.removeIf(one -> isOf(table, one));
+                vshard = 0;
+                after = null;
+                return 1;
+            }
+            page = new StoredTable(table, view.rows).entities(vshard, after, rowsMax);
         }
-        StoredTable.Page page =
-                new StoredTable(index.table(), view.rows.frozen()).entities(vshard, after, rowsMax);
+        StoredTable.Page own = Objects.requireNonNull(page);
+        compare(pending.remove(), own);
+        if (pending.isEmpty()) {
+            after = own.last();
+            vshard = after == null ? nextUsed : vshard;
+            nextUsed = VShardId.COUNT;
+        }
+        return PAGE_COST + own.rows().stream().mapToLong(row -> ROW_COST + row.bytes()).sum();
+    }
+
+    private static boolean isOf(TableDefinition table, ColumnIndex index) {
+        return index.table().declared().equals(table.declared());
+    }
+
+    /// An audit finds the same differences, and repairs them while the index serves.
+    private boolean isDue(ColumnIndex index) {
+        return vshard < view.progressOf(index).vshards()
+                && view.isCompared(index)
+                && view.changedIn(index) != null;
+    }
+
+    private void compare(ColumnIndex index, StoredTable.Page rows) throws IOException {
+        Set<String> changed = view.changedIn(index);
         List<String> wrong = new ArrayList<>(0);
-        IndexDocuments documents = new IndexDocuments(view.pinned.reader());
-        documents.compare(
+        StoredEntries entries =
+                index.isOrdered()
+                        ? new TermEntries(view.marks.group(), view.rows.view())
+                        : new IndexDocuments(
+                                Objects.requireNonNull(view.pins.documents()).reader());
+        entries.compare(
                 index,
                 vshard,
                 after,
-                page,
+                rows,
                 (_, _, _) -> {},
                 (key, _) -> {
-                    if (wrong.isEmpty() && !changed.contains(key)) {
+                    if (wrong.isEmpty() && changed != null && !changed.contains(key)) {
                         wrong.add(key);
                     }
                 });
-        after = page.last();
-        vshard = after == null ? documents.nextUsed(vshard, view.rows.frozen()) : vshard;
-        if (!wrong.isEmpty()) {
+        if (rows.last() == null) {
+            nextUsed = Math.min(nextUsed, entries.nextUsed(List.of(index), vshard, view.rows));
+        }
+        if (!wrong.isEmpty() && isDue(index)) {
             repair(
+                    index,
                     GroupIndexer.Repair.COMPARE,
                     "a check has found that the index "
                             + index.name()
                             + " differs from the entity "
                             + PrintableText.line(wrong.getFirst()));
         }
-        return PAGE_COST + page.rows().stream().mapToLong(row -> ROW_COST + row.bytes()).sum();
     }
 
-    private void repair(GroupIndexer.Repair kind, String cause) {
+    private void repair(ColumnIndex index, GroupIndexer.Repair kind, String cause) {
         hasRepaired = true;
         indexes.clear();
-        indexer.repair(kind, cause, view.rows);
+        indexers.apply(index).repair(kind, cause, view.marked);
     }
 
     @Override
     public void close() {
-        files.close();
+        if (files != null) {
+            files.close();
+        }
         view.close();
         if (!hasRepaired) {
-            view.rows.frozen().close();
+            view.rows.close();
         }
         rows.close();
     }

@@ -44,7 +44,7 @@ final class IndexDisk implements IndexEnvironment {
 
     @Override
     public String program() {
-        return ClassPathHash.ofProgram() + start;
+        return start.isEmpty() ? ClassPathHash.ofProgram() : ClassPathHash.ofProgram() + start;
     }
 
     @Override

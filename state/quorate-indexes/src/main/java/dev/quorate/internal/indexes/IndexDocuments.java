@@ -1,18 +1,13 @@
 package dev.quorate.internal.indexes;
 
-import dev.quorate.internal.rows.keyspace.Rows;
-import dev.quorate.internal.rows.machine.FrozenRows;
 import dev.quorate.internal.tables.store.RowDocuments;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.lucene.index.BinaryDocValues;
 import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.IndexReader;
@@ -30,7 +25,7 @@ import org.apache.lucene.util.StringHelper;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the documents of entities in one reader. Not thread-safe.
-final class IndexDocuments {
+final class IndexDocuments implements StoredEntries {
     private final List<LeafReaderContext> segments;
     private final List<TermsEnum> ids = new ArrayList<>();
     private @Nullable PostingsEnum postings;
@@ -41,11 +36,6 @@ final class IndexDocuments {
             NumericDocValues hashes = DocValues.getNumeric(segment.reader(), ColumnIndex.HASH);
             return hashes.advanceExact(document) ? hashes.longValue() : 0;
         }
-    }
-
-    /// Receives documents.
-    interface Visitor {
-        void document(String key, Found found) throws IOException;
     }
 
     IndexDocuments(IndexReader reader) throws IOException {
@@ -63,8 +53,8 @@ final class IndexDocuments {
 
     /// Describes a value that does not fit its column; empty if the index has none.
     ///
-    /// @param outdated the keys whose documents do not count
-    static String firstUnfit(IndexReader reader, String term, Set<String> outdated)
+    /// @param isOutdated tells the keys whose documents do not count
+    static String firstUnfit(IndexReader reader, String term, Predicate<String> isOutdated)
             throws IOException {
         for (LeafReaderContext context : reader.leaves()) {
             LeafReader segment = context.reader();
@@ -80,7 +70,7 @@ final class IndexDocuments {
                 int document = documents.docID();
                 if ((live == null || live.get(document))
                         && keys.advanceExact(document)
-                        && !outdated.contains(keys.binaryValue().utf8ToString())
+                        && !isOutdated.test(keys.binaryValue().utf8ToString())
                         && texts.advanceExact(document)) {
                     return texts.binaryValue().utf8ToString();
                 }
@@ -113,11 +103,8 @@ final class IndexDocuments {
         return null;
     }
 
-    /// Visits the documents in a range of keys of a vShard, in any order.
-    ///
-    /// @param after exclusive; null for the start
-    /// @param last inclusive; null for the end
-    void visit(
+    @Override
+    public void visit(
             ColumnIndex index,
             int vshard,
             @Nullable Bytes after,
@@ -137,77 +124,26 @@ final class IndexDocuments {
                     id = terms.next()) {
                 Found found = after != null && id.equals(from) ? null : live(i);
                 if (found != null) {
-                    visitor.document(
+                    visitor.entry(
                             new String(
                                     id.bytes,
                                     id.offset + prefix.length,
                                     id.length - prefix.length,
                                     StandardCharsets.UTF_8),
-                            found);
+                            found.hash());
                 }
             }
         }
     }
 
-    /// The first vShard after one that has any entity or document; [VShardId#COUNT] for none. Most
-    /// belong to other groups.
-    int nextUsed(int vshard, FrozenRows frozen) throws IOException {
-        int[] next = {VShardId.COUNT};
-        frozen.view()
-                .scan(
-                        frozen.rows().entityFrom(vshard + 1, Bytes.EMPTY),
-                        frozen.rows().entityFrom(VShardId.COUNT, Bytes.EMPTY),
-                        (row, _) -> {
-                            next[0] = Rows.shardOf(row);
-                            return false;
-                        });
+    @Override
+    public int firstUsed(ColumnIndex index, int vshard) throws IOException {
+        int first = VShardId.COUNT;
         for (TermsEnum terms : ids) {
-            if (terms.seekCeil(RowDocuments.prefix(vshard + 1)) != TermsEnum.SeekStatus.END) {
-                next[0] = Math.min(next[0], RowDocuments.vshardOf(terms.term()));
+            if (terms.seekCeil(RowDocuments.prefix(vshard)) != TermsEnum.SeekStatus.END) {
+                first = Math.min(first, RowDocuments.vshardOf(terms.term()));
             }
         }
-        return next[0];
-    }
-
-    /// Receives a key whose document is wrong.
-    interface Difference {
-        /// One key.
-        ///
-        /// @param entry null if it should have no document
-        void found(String key, ColumnIndex.@Nullable Entry entry) throws IOException;
-    }
-
-    /// Compares an index with a page of its rows. That builds, repairs and checks it.
-    ///
-    /// @param after as for the page
-    void compare(
-            ColumnIndex index,
-            int vshard,
-            @Nullable Bytes after,
-            StoredTable.Page page,
-            StoredRow.Unfit unfit,
-            Difference differences)
-            throws IOException {
-        Map<String, ColumnIndex.@Nullable Entry> values = new LinkedHashMap<>();
-        Set<String> right = new HashSet<>();
-        page.rows().forEach(row -> values.put(row.key, index.entryOf(row, unfit)));
-        visit(
-                index,
-                vshard,
-                after,
-                page.last(),
-                (key, found) -> {
-                    ColumnIndex.Entry value = values.get(key);
-                    if (value == null) {
-                        differences.found(key, null);
-                    } else if (agree(found, value)) {
-                        right.add(key);
-                    }
-                });
-        for (Map.Entry<String, ColumnIndex.@Nullable Entry> row : values.entrySet()) {
-            if (row.getValue() != null && !right.contains(row.getKey())) {
-                differences.found(row.getKey(), row.getValue());
-            }
-        }
+        return first;
     }
 }

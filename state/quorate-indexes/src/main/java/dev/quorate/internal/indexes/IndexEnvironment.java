@@ -49,10 +49,17 @@ public interface IndexEnvironment {
     /// @param lagNanos the same for their age, also after a write
     /// @param commitNanos between two commits
     /// @param changedMax a query that finds more changed keys does not use the index
-    record Pace(int stepRows, int lagMarks, long lagNanos, long commitNanos, int changedMax) {
+    /// @param laneUnits the work of a bounded query in one group, counted in terms
+    record Pace(
+            int stepRows,
+            int lagMarks,
+            long lagNanos,
+            long commitNanos,
+            int changedMax,
+            int laneUnits) {
         /// The pace of a real node.
         public static final Pace REAL =
-                new Pace(8_192, 256, 1_000_000_000L, 10_000_000_000L, 32_768);
+                new Pace(8_192, 256, 1_000_000_000L, 10_000_000_000L, 32_768, 4_096);
     }
 
     /// Ends the threads, after the tasks that are due.

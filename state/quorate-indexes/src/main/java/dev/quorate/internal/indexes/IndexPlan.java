@@ -1,15 +1,19 @@
 package dev.quorate.internal.indexes;
 
+import dev.quorate.internal.tables.ComponentValues;
 import dev.quorate.internal.tables.FirstRows;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.ColumnRanges;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.Tuple;
 import dev.quorate.tables.Values;
+import dev.quorate.types.Bytes;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,7 +34,7 @@ final class IndexPlan {
     /// The columns whose conditions it uses.
     final Set<Column> used = new HashSet<>();
 
-    private final Map<Column, List<ColumnRanges.Range>> conditions = new HashMap<>();
+    private final Map<Column, List<ColumnRanges.Range>> conditions;
     private final FirstRows first;
 
     /// How many of the first columns are equal to constants.
@@ -39,21 +43,21 @@ final class IndexPlan {
     /// The keys of the order that the columns behind the prefix follow.
     private final List<FirstRows.Key> order = new ArrayList<>();
 
+    /// By the position in `order`, the keys with the exact values of times.
+    private final Map<Integer, FirstRows.Key> exactTimes = new HashMap<>();
+
     /// Set if the order continues with `_key`, as the terms do.
     private FirstRows.@Nullable Key byKey;
 
     /// @param asked the table to which the conditions and the order refer
-    IndexPlan(ColumnIndex index, Table asked, List<ColumnRanges> ranges, FirstRows first) {
+    IndexPlan(
+            ColumnIndex index,
+            Table asked,
+            Map<Column, List<ColumnRanges.Range>> conditions,
+            FirstRows first) {
         this.index = index;
         this.first = first;
-        for (ColumnRanges one : ranges) {
-            conditions.put(
-                    asked.columns().get(one.column()),
-                    one.ranges().stream()
-                            .filter(range -> compareBounds(range) <= 0)
-                            .distinct()
-                            .toList());
-        }
+        this.conditions = conditions;
         long prefixes = 1;
         for (Column column : index.columns()) {
             List<ColumnRanges.Range> own = conditions.get(column);
@@ -63,13 +67,26 @@ final class IndexPlan {
                 break;
             }
             used.add(column);
-            if (!own.stream().allMatch(range -> isPoint(column, range))) {
+            if (!own.stream().allMatch(range -> isPoint(column, range))
+                    || index.table().hasNanos(column)) {
                 break;
             }
             prefixes *= own.size();
             equalColumns++;
         }
         matchOrder(asked);
+    }
+
+    /// The ranges of each column that may have a value, each once.
+    static Map<Column, List<ColumnRanges.Range>> conditionsOf(
+            Table asked, List<ColumnRanges> ranges) {
+        Map<Column, List<ColumnRanges.Range>> conditions = new HashMap<>();
+        for (ColumnRanges one : ranges) {
+            Set<ColumnRanges.Range> own = new LinkedHashSet<>(one.ranges());
+            own.removeIf(range -> compareBounds(range) > 0);
+            conditions.put(asked.columns().get(one.column()), List.copyOf(own));
+        }
+        return conditions;
     }
 
     /// Negative if a bound is missing.
@@ -84,16 +101,18 @@ final class IndexPlan {
                 : Values.compare(least, most);
     }
 
-    private static boolean isPoint(Column column, ColumnRanges.Range range) {
-        return compareBounds(range) == 0
-                && IndexTerm.empty(/* isDescending= */ false).with(column, range.least()).isExact();
+    /// Whether a range is one value, which has a term of its own.
+    static boolean isPoint(Column column, ColumnRanges.Range range) {
+        return compareBounds(range) == 0 && IndexTerm.EMPTY.with(column, range.least()).isExact();
     }
 
     private void matchOrder(Table asked) {
         List<Column> rest = index.columns().subList(equalColumns, index.columns().size());
         for (FirstRows.Key key : first.keys()) {
             Column column = asked.columns().get(key.column());
-            if (order.size() < rest.size()
+            if (repeatsTime(column, key)) {
+                exactTimes.put(order.size() - 1, key);
+            } else if (order.size() < rest.size()
                     && column.equals(rest.get(order.size()))
                     && (order.isEmpty() || key.isDescending() == isDescending())) {
                 order.add(key);
@@ -107,6 +126,13 @@ final class IndexPlan {
                 return;
             }
         }
+    }
+
+    private boolean repeatsTime(Column column, FirstRows.Key key) {
+        return !order.isEmpty()
+                && order.getLast().column() == key.column()
+                && key.isDescending() == isDescending()
+                && index.table().hasNanos(column);
     }
 
     /// Whether all needed rows, and the row before them, have one value in a column.
@@ -126,21 +152,39 @@ final class IndexPlan {
         return order.size() + (byKey == null ? 0 : 1);
     }
 
+    /// How many terms the query reads if all pass its filter: its rows, the one before them, and
+    /// the one that ends the walk.
+    long termsNeeded() {
+        return orderedKeys() == 0 ? Long.MAX_VALUE : first.limit() + 2;
+    }
+
+    /// Whether its entries have all columns of a table that a query has asked for.
+    boolean covers(Table asked) {
+        int values = 0;
+        for (Column column : asked.columns()) {
+            if (index.columns().contains(column)) {
+                values++;
+            } else if (!column.name().equals(Column.KEY)) {
+                return false;
+            }
+        }
+        // a scan gives the keys without decoding an entity
+        return values > 0 && !index.hasList();
+    }
+
     boolean isDescending() {
         return !order.isEmpty() && order.getFirst().isDescending();
     }
 
     /// In the order of the terms. They may overlap.
-    List<Span> spans() {
-        List<IndexTerm> prefixes = List.of(IndexTerm.empty(isDescending()));
+    List<Span> spans(TermLayout layout) {
+        List<IndexTerm> prefixes = List.of(layout.terms(isDescending()));
         for (Column column : index.columns().subList(0, equalColumns)) {
-            prefixes =
-                    prefixes.stream()
-                            .flatMap(start ->
-                                    rangesOf(column).stream()
-                                            .map(range -> start.with(column, range.least())))
-                            .distinct()
-                            .toList();
+            Set<IndexTerm> longer = new LinkedHashSet<>();
+            for (IndexTerm start : prefixes) {
+                rangesOf(column).forEach(range -> longer.add(start.with(column, range.least())));
+            }
+            prefixes = List.copyOf(longer);
         }
         List<Span> spans = new ArrayList<>();
         for (IndexTerm prefix : prefixes) {
@@ -183,22 +227,27 @@ final class IndexPlan {
 
     /// Whether a term of a span, and so each later one, is behind all rows that the query still
     /// needs.
-    boolean isPast(Span span, BytesRef term) {
+    boolean isPast(Span span, Bytes term) {
         Tuple last = orderedKeys() == 0 ? null : first.last().get();
-        return IndexTerm.isBehind(term, span.through())
-                || (last != null
-                        && IndexTerm.isBehind(
-                                term, positionOf(span.prefix(), last, /* isStart= */ false)));
+        return last != null
+                && IndexTerm.isBehind(
+                        new BytesRef(term.toByteArray()),
+                        positionOf(span.prefix(), last, /* isStart= */ false));
     }
 
     private BytesRef positionOf(IndexTerm prefix, Tuple row, boolean isStart) {
         IndexTerm term = prefix;
         for (int i = 0; i < order.size(); i++) {
-            term =
-                    term.with(
-                            index.columns().get(equalColumns + i),
-                            row.get(order.get(i).position()),
-                            isStart);
+            Column column = index.columns().get(equalColumns + i);
+            Object value = row.get(order.get(i).position());
+            term = term.with(column, value, isStart);
+            if (value instanceof Long millis && index.table().hasNanos(column)) {
+                FirstRows.Key key = exactTimes.get(i);
+                term =
+                        key != null && row.get(key.position()) instanceof BigDecimal exact
+                                ? term.withNanos(ComponentValues.nanosIn(exact, millis))
+                                : term.asPrefix();
+            }
         }
         return term.isExact() && byKey != null && row.get(byKey.position()) instanceof String key
                 ? term.withKey(key)

@@ -22,14 +22,15 @@ record IndexTerm(BytesRef bytes, boolean isDescending, boolean isExact) {
     /// Longer values share the bytes of their start.
     private static final int UNITS_MAX = 256;
 
+    private static final int SPARE_BYTES = 24;
     private static final byte PRESENT = 1;
     private static final byte NULL = 2;
     private static final BigDecimal LONG_MIN = BigDecimal.valueOf(Long.MIN_VALUE);
     private static final BigDecimal LONG_MAX = BigDecimal.valueOf(Long.MAX_VALUE);
 
-    static IndexTerm empty(boolean isDescending) {
-        return new IndexTerm(new BytesRef(), isDescending, /* isExact= */ true);
-    }
+    /// An ascending one without a prefix.
+    static final IndexTerm EMPTY =
+            new IndexTerm(new BytesRef(), /* isDescending= */ false, /* isExact= */ true);
 
     /// Appends a value that the column can have.
     IndexTerm with(Column column, @Nullable Object value) {
@@ -54,6 +55,23 @@ record IndexTerm(BytesRef bytes, boolean isDescending, boolean isExact) {
         return new IndexTerm(out.get(), isDescending, fits);
     }
 
+    /// Appends the nanoseconds of the time that was appended last (rule X16).
+    IndexTerm withNanos(int nanos) {
+        if (!isExact) {
+            return this;
+        }
+        byte[] sortable = new byte[Integer.BYTES];
+        NumericUtils.intToSortableBytes(isDescending ? ~nanos : nanos, sortable, 0);
+        BytesRefBuilder out = builder();
+        out.append(sortable, 0, Integer.BYTES);
+        return new IndexTerm(out.get(), isDescending, /* isExact= */ true);
+    }
+
+    /// The start of the terms that have these values, whatever follows.
+    IndexTerm asPrefix() {
+        return new IndexTerm(bytes, isDescending, /* isExact= */ false);
+    }
+
     /// The start of the terms in which the next value is not null.
     IndexTerm withAnyValue() {
         BytesRefBuilder out = builder();
@@ -64,24 +82,42 @@ record IndexTerm(BytesRef bytes, boolean isDescending, boolean isExact) {
     /// The whole term.
     BytesRef withKey(String key) {
         BytesRefBuilder out = builder();
-        key.chars().forEach(unit -> writeUnit(out, unit));
+        for (int i = 0; i < key.length(); i++) {
+            writeUnit(out, key.charAt(i));
+        }
         int length = out.length() - bytes.length;
         out.append(new byte[] {0, (byte) (length >> Byte.SIZE), (byte) length}, 0, 3);
         return out.get();
     }
 
     /// The key in a whole term.
-    static String keyOf(BytesRef term) {
-        byte[] all = term.bytes;
-        int end = term.offset + term.length - 3;
-        StringBuilder key = new StringBuilder();
-        for (int at = end - ((all[end + 1] & 0xff) << Byte.SIZE | (all[end + 2] & 0xff));
-                at < end; ) {
-            int first = all[at++] & 0xff;
-            int unit = first < 0x80 ? first : (first & 0x3f) << Byte.SIZE | (all[at++] & 0xff);
-            key.append((char) ((first < 0xc0 ? unit : unit << Byte.SIZE | (all[at++] & 0xff)) - 1));
+    static String keyOf(Bytes term) {
+        int end = term.length() - 3;
+        char[] key = new char[(term.at(end + 1) & 0xff) << Byte.SIZE | (term.at(end + 2) & 0xff)];
+        int length = 0;
+        for (int at = end - key.length; at < end; ) {
+            int first = term.at(at++) & 0xff;
+            int unit = first < 0x80 ? first : (first & 0x3f) << Byte.SIZE | (term.at(at++) & 0xff);
+            key[length++] =
+                    (char) ((first < 0xc0 ? unit : unit << Byte.SIZE | (term.at(at++) & 0xff)) - 1);
         }
-        return key.toString();
+        return new String(key, 0, length);
+    }
+
+    /// Some bytes of a term as the name of a row.
+    static Bytes rowOf(BytesRef term) {
+        return Bytes.wrap(Arrays.copyOfRange(term.bytes, term.offset, term.offset + term.length));
+    }
+
+    /// The first row that follows all terms that begin with some bytes, which have a prefix.
+    static Bytes rowBehind(BytesRef start) {
+        int length = start.length;
+        while (start.bytes[start.offset + length - 1] == -1) {
+            length--;
+        }
+        byte[] behind = Arrays.copyOfRange(start.bytes, start.offset, start.offset + length);
+        behind[length - 1]++;
+        return Bytes.wrap(behind);
     }
 
     /// Whether a term follows all terms that begin with some bytes.
@@ -99,6 +135,7 @@ record IndexTerm(BytesRef bytes, boolean isDescending, boolean isExact) {
 
     private BytesRefBuilder builder() {
         BytesRefBuilder out = new BytesRefBuilder();
+        out.grow(bytes.length + SPARE_BYTES);
         out.append(bytes);
         return out;
     }
@@ -108,7 +145,9 @@ record IndexTerm(BytesRef bytes, boolean isDescending, boolean isExact) {
             BytesRefBuilder out, Column column, Object value, boolean roundsDown) {
         switch (value) {
             case String text -> {
-                text.chars().limit(UNITS_MAX).forEach(unit -> writeUnit(out, unit));
+                for (int i = 0; i < Math.min(text.length(), UNITS_MAX); i++) {
+                    writeUnit(out, text.charAt(i));
+                }
                 return end(out, text.length());
             }
             case Bytes content -> {

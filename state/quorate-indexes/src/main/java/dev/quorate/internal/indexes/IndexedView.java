@@ -1,41 +1,76 @@
 package dev.quorate.internal.indexes;
 
+import dev.quorate.internal.rows.keyspace.KeyMarks;
+import dev.quorate.internal.rows.machine.FrozenRows;
 import dev.quorate.query.Budget;
 import dev.quorate.query.TableScan;
 import dev.quorate.types.VShardSet;
 import java.io.IOException;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The indexes as a view has pinned them: a reader that is no newer than its rows, and the keys
-/// that have changed in between (rule X2). Thread-safe.
-final class IndexedView implements AutoCloseable {
-    final MarkedRows rows;
-    final PinnedIndex pinned;
-    private final int changedMax;
-    private @Nullable Map<String, Set<String>> changed;
-    private boolean hasRead;
+/// The indexes as a query has pinned them: stores that are no newer than its rows, and the keys
+/// that have changed in between (rule X2).
+abstract sealed class IndexedView implements AutoCloseable permits FrozenIndexes, LaneIndexes {
+    final FrozenRows rows;
+    final KeyMarks.Frozen marks;
+    final Pins pins;
 
-    IndexedView(MarkedRows rows, PinnedIndex pinned, int changedMax) {
+    /// What the indexers of a replica have published.
+    ///
+    /// @param terms null if there are no ordered indexes, or they cannot be read
+    /// @param documents the same for the other indexes
+    /// @param program see [IndexEnvironment#program]
+    record Pins(
+            PinnedIndex.@Nullable Terms terms,
+            PinnedIndex.@Nullable Documents documents,
+            Supplier<String> program) {
+        void close() {
+            if (documents != null) {
+                documents.close();
+            }
+        }
+    }
+
+    IndexedView(FrozenRows rows, KeyMarks.Frozen marks, Pins pins) {
         this.rows = rows;
-        this.pinned = pinned;
-        this.changedMax = changedMax;
+        this.marks = marks;
+        this.pins = pins;
     }
 
-    IndexState.Progress progressOf(ColumnIndex index) {
-        return pinned.state().of(index, rows.marks());
+    /// The live terms of a pinned ordered index; null if too many keys have changed.
+    abstract @Nullable LiveTerms terms(ColumnIndex index, Budget budget);
+
+    /// The outdated documents of a pinned index; null if too many keys have changed.
+    ///
+    /// @param isNeeded tells the changed rows that need their present entries
+    abstract @Nullable List<RecentDocuments.Difference> differences(
+            ColumnIndex index, Predicate<TableRow> isNeeded, Budget budget) throws IOException;
+
+    /// Counts work, in units of one term.
+    ///
+    /// @throws dev.quorate.query.QueryFailure if that is too much for a lane
+    abstract void spend(long units);
+
+    final IndexState stateOf(ColumnIndex index) {
+        PinnedIndex pinned = index.isOrdered() ? pins.terms() : pins.documents();
+        return pinned == null || !pinned.isIntact() ? IndexState.EMPTY : pinned.state();
     }
 
-    /// Whether it is being compared with its rows after a change of the program (rule X10).
-    boolean isAudited(ColumnIndex index) {
-        IndexState.Progress audit = pinned.state().progress().get(index.auditField());
-        return audit != null && !audit.isReady();
+    final IndexState.Progress progressOf(ColumnIndex index) {
+        return stateOf(index).of(index, marks);
+    }
+
+    /// Whether the running program has derived or compared all its entries (rule X10).
+    final boolean isCompared(ColumnIndex index) {
+        IndexState.Progress audit = stateOf(index).progress().get(index.auditField());
+        return audit != null && audit.isReady() && audit.fingerprint().equals(pins.program().get());
     }
 
     /// The vShards among some in which an index is complete (rule X6).
-    VShardSet readyIn(ColumnIndex index, VShardSet asked) {
+    final VShardSet readyIn(ColumnIndex index, VShardSet asked) {
         IndexState.Progress progress = progressOf(index);
         return progress.isReady()
                 ? asked
@@ -45,34 +80,17 @@ final class IndexedView implements AutoCloseable {
                                 .toList());
     }
 
-    /// The keys whose documents may be wrong; null if there are too many.
-    synchronized @Nullable Set<String> changedIn(ColumnIndex index) {
-        if (!hasRead) {
-            changed = rows.changedSince(pinned.state().position(), changedMax);
-            hasRead = true;
-        }
-        return changed == null ? null : changed.getOrDefault(index.table().type().name(), Set.of());
-    }
-
-    /// Names a row that an index has as null, since the query may never read it (rule X8).
-    ///
-    /// @throws QueryFailure if that cannot be decoded at all (rule V2)
-    void reportUnfit(ColumnIndex index, Budget budget) throws IOException {
-        Set<String> outdated = Objects.requireNonNullElse(changedIn(index), Set.of());
-        String unreadable =
-                IndexDocuments.firstUnfit(pinned.reader(), index.unreadableTerm(), outdated);
-        if (!unreadable.isEmpty()) {
-            throw UnfitValues.failure(unreadable);
-        }
-        String unfit = IndexDocuments.firstUnfit(pinned.reader(), index.field(), outdated);
-        if (!unfit.isEmpty()) {
-            budget.report(
-                    new TableScan(index.table().declared().name(), index.columnNames(), 0, unfit));
-        }
+    /// Reads an entity for a query, and counts it in the receipt; null if it is not stored.
+    final @Nullable StoredRow entity(ColumnIndex index, String key, Budget budget) {
+        budget.check();
+        StoredRow row = new StoredTable(index.table(), rows).entity(key);
+        spend(LaneIndexes.costOf(row));
+        budget.report(new TableScan(index.table().declared().name(), index.columnNames(), 1, ""));
+        return row;
     }
 
     @Override
-    public void close() {
-        pinned.close();
+    public final void close() {
+        pins.close();
     }
 }

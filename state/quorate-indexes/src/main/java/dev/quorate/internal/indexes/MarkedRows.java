@@ -10,7 +10,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of a replica at one moment, with their marks.
-record MarkedRows(FrozenRows frozen, KeyMarks.Frozen marks) {
+///
+/// @param lastWrite of the engine, which has all of these rows
+record MarkedRows(FrozenRows frozen, KeyMarks.Frozen marks, long lastWrite) {
+    /// Of rows that were frozen just now.
+    MarkedRows(FrozenRows frozen, KeyMarks.Frozen marks) {
+        this(frozen, marks, frozen.engine().engine().lastWrite());
+    }
+
     /// The keys that have changed since a position, by type; null if they are more than `max`.
     @Nullable Map<String, Set<String>> changedSince(long position, int max) {
         Map<String, Set<String>> changed = new HashMap<>();

@@ -1,86 +1,74 @@
 package dev.quorate.internal.indexes;
 
+import dev.quorate.internal.rows.engine.RowOrder;
 import dev.quorate.query.Budget;
-import java.io.IOException;
+import dev.quorate.types.Bytes;
+import java.util.Collections;
 import java.util.Iterator;
-import org.apache.lucene.index.IndexReader;
-import org.apache.lucene.index.MultiBits;
-import org.apache.lucene.index.MultiTerms;
-import org.apache.lucene.index.PostingsEnum;
-import org.apache.lucene.index.Terms;
-import org.apache.lucene.index.TermsEnum;
-import org.apache.lucene.search.DocIdSetIterator;
-import org.apache.lucene.util.Bits;
-import org.apache.lucene.util.BytesRef;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Walks the live terms of an [IndexPlan] in all segments, each once. Not thread-safe.
+/// Walks the live terms of an [IndexPlan], each once. Not thread-safe.
 final class PlannedTerms {
-    private static final int TERMS_PER_CHECK = 1_024;
+    private static final int CHUNK_MAX = 512;
 
     private final IndexPlan plan;
+    private final LiveTerms terms;
     private final Iterator<IndexPlan.Span> spans;
-    private final TermsEnum terms;
-    private final @Nullable Bits live;
     private final Budget budget;
     private IndexPlan.@Nullable Span span;
-    private @Nullable PostingsEnum postings;
+    private Iterator<RecentTerms.Term> chunk = Collections.emptyIterator();
+    private int chunkTerms;
 
-    /// The first term that no earlier span has taken; null before the first span, and at the end.
-    private @Nullable BytesRef term;
+    /// Whether the span has no terms behind the chunk.
+    private boolean isLastChunk = true;
 
-    private boolean hasBegun;
-    private int visited;
+    /// The last row that it has given. It never goes back, so spans that overlap give a term once.
+    private @Nullable Bytes given;
 
-    PlannedTerms(IndexPlan plan, IndexReader reader, Budget budget) throws IOException {
+    PlannedTerms(IndexPlan plan, LiveTerms terms, Budget budget) {
         this.plan = plan;
+        this.terms = terms;
         this.budget = budget;
-        spans = plan.spans().iterator();
-        Terms all = MultiTerms.getTerms(reader, plan.index.termField(plan.isDescending()));
-        terms = all == null ? TermsEnum.EMPTY : all.iterator();
-        live = MultiBits.getLiveDocs(reader);
+        spans = plan.spans(terms.layout()).iterator();
+        chunkTerms = Math.clamp(plan.termsNeeded(), 1, CHUNK_MAX);
     }
 
-    /// The key of the next term; null at the end.
-    @Nullable String next() throws IOException {
-        while (!hasBegun || term != null) {
-            if (++visited % TERMS_PER_CHECK == 0) {
-                budget.check();
-            }
-            if (span != null && term != null && !plan.isPast(span, term)) {
-                String key = isLive() ? IndexTerm.keyOf(term) : null;
-                term = terms.next();
-                if (key != null) {
-                    return key;
+    /// The next term; null at the end.
+    RecentTerms.@Nullable Term next() {
+        while (true) {
+            if (span != null && chunk.hasNext()) {
+                RecentTerms.Term term = chunk.next();
+                if (!plan.isPast(span, term.row())) {
+                    given = term.row();
+                    return term;
                 }
+                chunk = Collections.emptyIterator();
+                isLastChunk = true;
+            } else if (span != null && !isLastChunk) {
+                chunkTerms = Math.min(CHUNK_MAX, 2 * chunkTerms);
+                read(span);
             } else if (spans.hasNext()) {
                 span = spans.next();
-                // it never goes back, so spans that overlap give a term once
-                if (term == null || term.compareTo(span.from()) < 0) {
-                    term =
-                            terms.seekCeil(span.from()) == TermsEnum.SeekStatus.END
-                                    ? null
-                                    : terms.term();
-                }
-                hasBegun = true;
+                read(span);
             } else {
-                break;
+                return null;
             }
         }
-        return null;
     }
 
-    private boolean isLive() throws IOException {
-        if (live == null) {
-            return true;
-        }
-        PostingsEnum documents = terms.postings(postings, PostingsEnum.NONE);
-        postings = documents;
-        while (documents.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
-            if (live.get(documents.docID())) {
-                return true;
-            }
-        }
-        return false;
+    private void read(IndexPlan.Span own) {
+        budget.check();
+        Bytes from = IndexTerm.rowOf(own.from());
+        List<RecentTerms.Term> found =
+                terms.reader()
+                        .read(
+                                given == null || Bytes.compareUnsigned(given, from) < 0
+                                        ? from
+                                        : RowOrder.after(given),
+                                IndexTerm.rowBehind(own.through()),
+                                chunkTerms);
+        chunk = found.iterator();
+        isLastChunk = found.size() < chunkTerms;
     }
 }

@@ -16,7 +16,7 @@ final class QueryRow implements RowValues {
     private final StoredRow.Unfit unfit;
     private final @Nullable Object[] values;
     private final BitSet known = new BitSet();
-    private @Nullable StoredRow row;
+    private @Nullable TableRow row;
     private String index = "";
 
     QueryRow(Table asked, UnfitValues unfitValues, Budget budget) {
@@ -33,7 +33,7 @@ final class QueryRow implements RowValues {
     }
 
     /// @param chosenBy see [TableScan#index]
-    void moveTo(StoredRow next, String chosenBy) {
+    void moveTo(TableRow next, String chosenBy) {
         row = next;
         index = chosenBy;
         known.clear();

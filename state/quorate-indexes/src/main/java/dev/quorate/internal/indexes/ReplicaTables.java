@@ -1,57 +1,44 @@
 package dev.quorate.internal.indexes;
 
 import dev.quorate.api.StateScan;
-import dev.quorate.api.StorageFull;
 import dev.quorate.internal.entities.FrozenEntities;
 import dev.quorate.internal.entities.GroupTables;
-import dev.quorate.internal.entity.wire.TableReport;
-import dev.quorate.internal.machine.GoneBack;
+import dev.quorate.internal.entities.LaneRows;
+import dev.quorate.internal.rows.keyspace.EntityHead;
 import dev.quorate.internal.rows.keyspace.EntityName;
-import dev.quorate.internal.rows.keyspace.KeyMarks;
 import dev.quorate.internal.rows.keyspace.Rows;
-import dev.quorate.internal.rows.machine.FrozenRows;
 import dev.quorate.internal.views.LastWrites;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The tables of one replica. It decides when the indexes get newer rows: each time writes the
-/// group's row cache out.
+/// The tables of one replica.
 final class ReplicaTables implements GroupTables {
-    /// Without queries, the indexes may lag by so many times the marks.
-    private static final int IDLE_LAG_FACTOR = 16;
-
     final UnfitValues unfit;
+
+    /// Null if it keeps none.
+    final @Nullable ReplicaIndexes indexes;
+
     private final HostedTables host;
     private final GroupId group;
     private final Source machine;
     private final LastWrites lastWrites = new LastWrites();
+    private final ChangedValues values = new ChangedValues();
 
     /// What the present batch has written.
     private final Set<String> writtenTables = new HashSet<>();
 
     private final BitSet writtenVShards = new BitSet();
-
-    private final @Nullable Indexing indexing;
-    private long offeredMarks;
-    private long offeredNanos;
     private boolean isClosed;
-
-    /// The marks of the last rows that the indexes have got.
-    private volatile KeyMarks.@Nullable Frozen offered;
-
-    private volatile long readyNanos;
-
-    private record Indexing(KeyMarks marks, GroupIndexer indexer, IndexEnvironment environment) {}
 
     /// @param environment null to keep no indexes
     ReplicaTables(
@@ -66,54 +53,25 @@ final class ReplicaTables implements GroupTables {
         unfit =
                 new UnfitValues(
                         environment == null ? () -> 0 : environment::nanos, machine::suspect);
-        indexing =
+        indexes =
                 environment == null || host.indexes.isEmpty()
                         ? null
-                        : new Indexing(
-                                machine.mark(
-                                        host.indexes.stream()
-                                                .map(one -> one.table().type().name())
-                                                .collect(Collectors.toSet())),
-                                new GroupIndexer(
-                                        group, environment, host.indexes, unfit, isDiskLow),
-                                environment);
-        if (indexing != null) {
-            readyNanos = indexing.environment().nanos();
-            offer(indexing);
+                        : new ReplicaIndexes(
+                                group, machine, environment, host.indexes, unfit, isDiskLow);
+    }
+
+    /// Any thread.
+    List<GroupIndexer> indexers() {
+        return indexes == null ? List.of() : indexes.indexers();
+    }
+
+    @Override
+    public void replacing(EntityName name, EntityHead old, EntityHead next) {
+        if (indexes != null) {
+            indexes.replacing(name);
         }
-    }
-
-    @Nullable GroupIndexer indexer() {
-        return indexing == null ? null : indexing.indexer();
-    }
-
-    private MarkedRows freeze(Indexing own) {
-        return new MarkedRows(machine.freeze(), own.marks().freeze());
-    }
-
-    private void offer(Indexing own) {
-        offeredNanos = own.environment().nanos();
-        try {
-            MarkedRows rows = freeze(own);
-            offeredMarks = own.marks().count();
-            offered = rows.marks();
-            own.indexer().offer(rows);
-        } catch (StorageFull | GoneBack _) {
-            // the machine's next write reports it
-        }
-    }
-
-    private void offerIfDue(int lagFactor) {
-        if (indexing != null && !isClosed) {
-            IndexEnvironment.Pace pace = indexing.environment().pace();
-            long lag = indexing.marks().count() - offeredMarks;
-            boolean isOld = indexing.environment().nanos() - offeredNanos >= pace.lagNanos();
-            if ((isOld && lag > 0)
-                    || (lag >= (long) lagFactor * pace.lagMarks() && !indexing.indexer().isBusy())
-                    || offered == null
-                    || indexing.indexer().needsRows()) {
-                offer(indexing);
-            }
+        if (!host.tablesOf(name.type()).isEmpty()) {
+            values.add(new ChangedValues.Change(name, old, next));
         }
     }
 
@@ -140,100 +98,70 @@ final class ReplicaTables implements GroupTables {
                 table -> lastWrites.add(table, new VShardId(writtenVShards.nextSetBit(0)), index));
         writtenTables.clear();
         writtenVShards.clear();
-        if (indexing != null) {
-            indexing.marks().committed(indexing.indexer().committedPosition());
+        values.applied(index);
+        if (indexes != null) {
+            indexes.applied();
         }
-        offerIfDue(IDLE_LAG_FACTOR);
     }
 
     @Override
     public void restored() {
-        offered = null;
-        offerIfDue(1);
+        values.clear();
+        if (indexes != null) {
+            indexes.restored();
+        }
     }
 
     @Override
     public void durable(long index) {
-        if (indexing != null) {
-            indexing.indexer().durable(index);
-        }
+        indexers().forEach(one -> one.durable(index));
     }
 
     @Override
     public void share(int groups) {
-        if (indexing != null) {
-            indexing.indexer().share(groups);
-        }
+        indexers().forEach(one -> one.share(groups));
     }
 
     @Override
-    public FrozenEntities view(FrozenEntities entities) {
-        TablesView view = new TablesView(entities, host, unfit, machine::count, this::pin);
-        offerIfDue(1);
-        return view;
+    public FrozenEntities view(Supplier<FrozenEntities> opener) {
+        IndexedView.Pins pins = indexes == null ? null : indexes.pin();
+        FrozenEntities entities;
+        try {
+            entities = opener.get();
+        } catch (RuntimeException failure) {
+            Optional.ofNullable(pins).ifPresent(IndexedView.Pins::close);
+            throw failure;
+        }
+        values.read(entities.rows().status().index());
+        return new TablesView(
+                entities,
+                host,
+                unfit,
+                machine::count,
+                indexes == null || pins == null ? null : indexes.view(entities.rows(), pins),
+                /* changes= */ null);
     }
 
-    /// On the lane, so that the reader is no newer than the rows.
-    private @Nullable IndexedView pin(FrozenRows rows) {
-        PinnedIndex pinned = indexing == null ? null : indexing.indexer().pin();
-        return indexing == null || pinned == null
-                ? null
-                : new IndexedView(
-                        new MarkedRows(rows, indexing.marks().freeze()),
-                        pinned,
-                        indexing.environment().pace().changedMax());
+    @Override
+    public FrozenEntities onLane(FrozenEntities entities, LaneRows lane) {
+        values.read(entities.rows().status().index());
+        return new TablesView(
+                entities,
+                host,
+                unfit,
+                machine::count,
+                indexes == null ? null : indexes.onLane(entities.rows(), lane),
+                index -> lane.onLane(() -> values.after(index)).flatMap(Function.identity()));
     }
 
     @Override
     public StateScan scan(StateScan rows) {
-        if (indexing == null) {
-            return rows;
-        }
-        FrozenRows own = machine.freeze();
-        IndexedView view = pin(own);
-        if (view == null) {
-            own.close();
-            offerIfDue(1);
-            return rows;
-        }
-        return new IndexCheck(rows, view, host.indexes, indexing.indexer());
+        return indexes == null ? rows : indexes.check(rows);
     }
 
     @Override
     public LastWrites lastWrites() {
         return lastWrites;
-    }
-
-    /// How far each index is. Any thread.
-    List<TableReport.Index> progress() {
-        KeyMarks.Frozen marks = offered;
-        if (indexing == null) {
-            return List.of();
-        }
-        IndexState state = indexing.indexer().state();
-        long nowNanos = indexing.environment().nanos();
-        List<TableReport.Index> all = new ArrayList<>();
-        for (ColumnIndex index : host.indexes) {
-            long rows = machine.count(index.table().type().name());
-            IndexState.Progress own = state.progress().get(index.field());
-            boolean holds =
-                    own != null
-                            && marks != null
-                            && own.fingerprint().equals(index.fingerprint(marks));
-            long done = own != null && holds ? own.rows() : 0;
-            all.add(
-                    own != null && holds && own.isReady()
-                            ? new TableReport.Index(index.name(), rows, rows, -1)
-                            : new TableReport.Index(
-                                    index.name(),
-                                    rows,
-                                    Math.min(rows, done),
-                                    (nowNanos - readyNanos) / 1_000_000_000));
-        }
-        if (all.stream().allMatch(one -> one.buildingSeconds() < 0)) {
-            readyNanos = nowNanos;
-        }
-        return List.copyOf(all);
     }
 
     @Override

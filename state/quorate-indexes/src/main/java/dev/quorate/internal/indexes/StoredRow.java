@@ -11,7 +11,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// One entity or element, whose columns are decoded when they are read. Not thread-safe.
-final class StoredRow {
+final class StoredRow implements TableRow {
     /// Receives the values that are read as null (rule X8).
     interface Unfit {
         /// One value.
@@ -56,8 +56,8 @@ final class StoredRow {
         return key.length() + (encoded == null ? 0 : encoded.length());
     }
 
-    /// The value of a column of [TableDefinition#tableWithRecords].
-    @Nullable Object get(Column column, Unfit unfit) {
+    @Override
+    public @Nullable Object get(Column column, Unfit unfit) {
         try {
             return switch (column.name()) {
                 case Column.KEY -> key;
@@ -102,8 +102,8 @@ final class StoredRow {
         return value;
     }
 
-    /// See [dev.quorate.tables.RowValues#nanosOf]; for a column whose value is not null.
-    int nanosOf(Column column) {
+    @Override
+    public int nanosOf(Column column) {
         return table.contents().containsKey(column.name())
                 ? ComponentValues.droppedNanos(
                                 table.component(column, this::decodedKey, this::decoded))

@@ -8,8 +8,10 @@ import dev.quorate.tables.Table;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardSet;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,7 @@ final class TableCursor implements Scannable.Cursor {
     private final StoredTable stored;
     private final Queue<Source> sources;
     private final Budget budget;
+    private final LongConsumer spent;
     private final QueryRow row;
     private final Queue<StoredRow> entities = new ArrayDeque<>();
     private final Queue<StoredRow> elements = new ArrayDeque<>();
@@ -39,7 +42,14 @@ final class TableCursor implements Scannable.Cursor {
     /// Where the elements of the first entity continue; null at their start.
     private @Nullable Bytes afterElement;
 
-    TableCursor(StoredTable stored, QueryRow row, List<Source> sources, Budget budget) {
+    /// @param spent receives the cost of the rows; see [IndexedView#spend]
+    TableCursor(
+            StoredTable stored,
+            QueryRow row,
+            List<Source> sources,
+            Budget budget,
+            LongConsumer spent) {
+        this.spent = spent;
         this.stored = stored;
         this.row = row;
         this.sources = new ArrayDeque<>(sources);
@@ -73,12 +83,11 @@ final class TableCursor implements Scannable.Cursor {
     /// @param keys gives null at the end
     static Source byKeys(
             StoredTable stored,
-            String index,
             Supplier<@Nullable String> keys,
             VShardSet vshards,
             KeyRange range) {
         return new Source(
-                index,
+                Column.KEY,
                 () -> {
                     String key = keys.get();
                     if (key == null) {
@@ -105,7 +114,7 @@ final class TableCursor implements Scannable.Cursor {
                     entities.remove();
                 }
                 elements.addAll(page.rows());
-                report(page.rows().size());
+                report(page.rows());
             } else if (sources.isEmpty()) {
                 return false;
             } else {
@@ -116,15 +125,19 @@ final class TableCursor implements Scannable.Cursor {
                 } else {
                     entities.addAll(page);
                 }
-                report(entities.size());
+                report(entities);
             }
         }
         row.moveTo(rows.remove(), index);
         return true;
     }
 
-    private void report(int count) {
-        budget.report(new TableScan(stored.table().declared().name(), index, count, ""));
+    private void report(Collection<StoredRow> rows) {
+        spent.accept(
+                Math.max(
+                        LaneIndexes.costOf(null),
+                        rows.stream().mapToLong(LaneIndexes::costOf).sum()));
+        budget.report(new TableScan(stored.table().declared().name(), index, rows.size(), ""));
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.quorate.entity.EntityException;
 import dev.quorate.entity.Sorted;
 import dev.quorate.internal.entity.EntityType;
 import dev.quorate.internal.entity.StoredType;
+import dev.quorate.internal.tables.ComponentValues;
 import dev.quorate.internal.tables.EntitySource;
 import dev.quorate.internal.types.Hash64;
 import dev.quorate.tables.Column;
@@ -13,6 +14,7 @@ import dev.quorate.tables.Table;
 import dev.quorate.tables.ValueType;
 import dev.quorate.types.Bytes;
 import java.lang.invoke.MethodType;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +84,28 @@ public record TableDefinition(
         return type.read(collection == null ? "" : collection.declared().name(), stored).value();
     }
 
+    /// Like [#decode], but it takes the value that the source of a row has decoded already.
+    @SuppressWarnings({
+        "unchecked",
+        "TypeParameterUnusedInFormals",
+        "ReferenceEquality"
+    }) // as above
+    public <T> T decode(Bytes stored, @Nullable EntitySource ofRow) {
+        Object known =
+                ofRow
+                                        instanceof
+                                        DefinitionSource(
+                                                TableDefinition table,
+                                                _,
+                                                DefinitionSource.Decoded row)
+                                && row != null
+                                && table.type == type
+                                && row.record().equals(stored)
+                        ? row.value().getAndSet(null)
+                        : null;
+        return known == null ? decode(stored) : (T) known;
+    }
+
     boolean hasFunctions() {
         return contents.values().stream().anyMatch(Computation.class::isInstance);
     }
@@ -132,10 +156,9 @@ public record TableDefinition(
     }
 
     private Table withColumn(Column column) {
-        return new Table(
-                declared.name(),
-                Stream.concat(declared.columns().stream(), Stream.of(column)).toList(),
-                "");
+        List<Column> columns = new ArrayList<>(declared.columns());
+        columns.add(column);
+        return new Table(declared.name(), columns, "");
     }
 
     /// This definition with a column that a function computes from the stored value.
@@ -250,6 +273,12 @@ public record TableDefinition(
     /// Empty for the values of the entities.
     String collectionName() {
         return collection == null ? "" : collection.declared().name();
+    }
+
+    /// Whether a column shows times, of which it drops the nanoseconds.
+    boolean hasNanos(Column column) {
+        ColumnContent content = contents.get(column.name());
+        return content != null && ComponentValues.dropsNanos(column, content.shown());
     }
 
     /// Names a column for people.

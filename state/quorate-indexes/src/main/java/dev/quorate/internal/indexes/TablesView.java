@@ -2,8 +2,13 @@ package dev.quorate.internal.indexes;
 
 import dev.quorate.api.Outcome;
 import dev.quorate.internal.entities.FrozenEntities;
-import dev.quorate.internal.rows.machine.FrozenRows;
+import dev.quorate.internal.query.BoundedOperation;
+import dev.quorate.internal.rows.keyspace.EntityHead;
+import dev.quorate.internal.rows.keyspace.EntityName;
+import dev.quorate.internal.tables.EntitySource;
 import dev.quorate.internal.tables.FirstRows;
+import dev.quorate.internal.tables.RowCondition;
+import dev.quorate.internal.views.LastWrites;
 import dev.quorate.query.Budget;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.tables.Column;
@@ -13,19 +18,19 @@ import dev.quorate.tables.RowValues;
 import dev.quorate.tables.ScanFilter;
 import dev.quorate.tables.Scannable;
 import dev.quorate.tables.Table;
+import dev.quorate.tables.Tuple;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardSet;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apache.lucene.index.IndexReader;
@@ -33,14 +38,24 @@ import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
-/// The entities of a group at one moment, also as tables. Thread-safe.
-final class TablesView extends FrozenEntities implements Scannable, Indexed {
+/// The entities of a group at one moment, also as tables. Thread-safe, unless it is that of a
+/// bounded query on the lane.
+final class TablesView extends FrozenEntities implements Scannable, Indexed, LastWrites.OfRows {
+    /// A scan seeks in each of its vShards.
+    private static final int LANE_VSHARDS_MAX = 1;
+
     private final HostedTables host;
     private final UnfitValues unfit;
     private final ToLongFunction<String> counts;
 
     /// Null if the replica has no readable index.
     private final @Nullable IndexedView indexed;
+
+    /// Null unless it is on the lane; see [ChangedValues#after].
+    private final @Nullable LongFunction<Optional<List<ChangedValues.Change>>> changes;
+
+    /// For a replica without indexes; see [IndexedView#spend].
+    private long unitsLeft = IndexEnvironment.Pace.REAL.laneUnits();
 
     private final Map<String, SearchView> searches = new ConcurrentHashMap<>();
 
@@ -50,12 +65,14 @@ final class TablesView extends FrozenEntities implements Scannable, Indexed {
             HostedTables host,
             UnfitValues unfit,
             ToLongFunction<String> counts,
-            Function<FrozenRows, @Nullable IndexedView> indexes) {
+            @Nullable IndexedView indexed,
+            @Nullable LongFunction<Optional<List<ChangedValues.Change>>> changes) {
         super(entities);
         this.host = host;
         this.unfit = unfit;
         this.counts = counts;
-        indexed = indexes.apply(rows());
+        this.indexed = indexed;
+        this.changes = changes;
     }
 
     /// An unknown table or column is an error, and never empty (rule X6). During a rollout, another
@@ -67,9 +84,9 @@ final class TablesView extends FrozenEntities implements Scannable, Indexed {
                     "a node has no table %s, only %s: pass it to Entities.with on every node"
                             .formatted(asked.name(), new TreeSet<>(host.tables.keySet())));
         }
-        List<Column> known = table.tableWithRecords().columns();
         for (Column column : asked.columns()) {
-            if (!known.contains(column)) {
+            if (!table.declared().columns().contains(column)
+                    && !column.equals(EntitySource.RECORD)) {
                 throw unsupported(
                         "a node has the table %s, without the column %s: declare it on every node"
                                 .formatted(table.table().describe(), column.describe()));
@@ -112,52 +129,103 @@ final class TablesView extends FrozenEntities implements Scannable, Indexed {
             Budget budget) {
         StoredTable stored = new StoredTable(definitionOf(table), rows());
         KeyRange range = KeyRange.of(table, ranges, first);
-        List<TableCursor.Source> sources = new ArrayList<>();
-        VShardSet rest = vshards;
+        QueryRow row = new QueryRow(table, unfit, budget);
         List<String> given = filter.keys();
         if (given != null) {
             Queue<String> keys = new ArrayDeque<>(given);
-            sources.add(TableCursor.byKeys(stored, Column.KEY, keys::poll, vshards, range));
-            rest = VShardSet.NONE;
-        } else if (indexed != null) {
-            try {
-                IndexLookup lookup =
-                        IndexLookup.best(
+            return new TableCursor(
+                    stored,
+                    row,
+                    List.of(TableCursor.byKeys(stored, keys::poll, vshards, range)),
+                    budget,
+                    this::spend);
+        }
+        IndexLookup lookup =
+                indexed == null
+                        ? null
+                        : IndexLookup.best(
                                 indexed,
                                 host.indexesOf(table),
                                 table,
                                 ranges,
                                 first,
                                 vshards,
+                                rowsOf(stored.table()),
                                 budget);
-                if (lookup != null
-                        && !(range.isBounded()
-                                && stored.hasFewer(IndexLookup.HITS_MIN, vshards, range))) {
-                    sources.add(
-                            TableCursor.byKeys(
-                                    stored,
-                                    lookup.plan().index.columnNames(),
-                                    lookup.keys(budget),
-                                    lookup.vshards(),
-                                    range));
-                    rest = vshards.minus(lookup.vshards());
-                }
-            } catch (IOException | QueryFailure failure) {
-                requireDamage(indexed, failure);
-            }
+        IndexLookup.Hits hits =
+                lookup == null || prefersKeys(lookup, stored, range) ? null : lookup.hits(budget);
+        VShardSet rest = lookup == null || hits == null ? vshards : vshards.minus(lookup.vshards());
+        if (changes != null && rest.size() > LANE_VSHARDS_MAX) {
+            throw BoundedOperation.exceeded();
         }
-        if (!rest.isEmpty()) {
-            sources.add(TableCursor.all(stored, rest, range));
-        }
-        return new TableCursor(stored, new QueryRow(table, unfit, budget), sources, budget);
+        Cursor scan =
+                new TableCursor(
+                        stored,
+                        row,
+                        rest.isEmpty() ? List.of() : List.of(TableCursor.all(stored, rest, range)),
+                        budget,
+                        this::spend);
+        return lookup == null || hits == null
+                ? scan
+                : new IndexCursor(lookup.view(), hits, range, row, scan, budget);
     }
 
-    /// Before its first row, a lookup in a damaged index becomes a scan.
-    private static void requireDamage(IndexedView view, Exception failure) {
-        if (view.pinned.files().damage().isEmpty()) {
-            throw failure instanceof IOException cause
-                    ? new UncheckedIOException(cause)
-                    : (QueryFailure) failure;
+    /// Whether a range of keys has so few rows that it is faster than a lookup. Counting them seeks
+    /// in each vShard.
+    private boolean prefersKeys(IndexLookup lookup, StoredTable stored, KeyRange range) {
+        return changes == null
+                && range.isBounded()
+                && stored.hasFewer(IndexLookup.HITS_MIN, lookup.vshards(), range);
+    }
+
+    private long rowsOf(TableDefinition table) {
+        return counts.applyAsLong(table.type().name());
+    }
+
+    private void spend(long units) {
+        if (indexed != null) {
+            indexed.spend(units);
+        } else if (changes != null && (unitsLeft -= units) < 0) {
+            throw BoundedOperation.exceeded();
+        }
+    }
+
+    @Override
+    public boolean isUnwritten(Bytes condition, long sinceIndex) {
+        RowCondition rows = RowCondition.decode(condition);
+        TableDefinition table = host.tables.get(rows.table().name());
+        List<ChangedValues.Change> since =
+                changes == null ? null : changes.apply(sinceIndex).orElse(null);
+        if (since == null
+                || table == null
+                || table.collection() != null
+                || !table.tableWithRecords().columns().containsAll(rows.table().columns())) {
+            return false;
+        }
+        return since.stream()
+                .filter(one -> one.name().type().equals(table.type().name()))
+                .noneMatch(one ->
+                        mayMeet(rows, table, one.name(), one.old())
+                                || mayMeet(rows, table, one.name(), one.next()));
+    }
+
+    private static boolean mayMeet(
+            RowCondition rows, TableDefinition table, EntityName name, EntityHead head) {
+        if (head.isAbsent()) {
+            return false;
+        }
+        StoredRow row = new StoredRow(table, name.key(), head);
+        List<Column> columns = rows.table().columns();
+        boolean[] isUnfit = {false};
+        Tuple values =
+                Tuple.copyOf(
+                                i -> row.get(columns.get(i), (_, _, _) -> isUnfit[0] = true),
+                                columns.size())
+                        .withNanos(i -> row.nanosOf(columns.get(i)));
+        try {
+            return isUnfit[0] || rows.filter().test(columns).test(values);
+        } catch (QueryFailure _) {
+            return true;
         }
     }
 
@@ -182,7 +250,6 @@ final class TablesView extends FrozenEntities implements Scannable, Indexed {
                 own.close();
             }
         }
-        Objects.requireNonNull(indexed).reportUnfit(index, budget);
         return search.forBudget(budget, () -> {});
     }
 
@@ -196,26 +263,50 @@ final class TablesView extends FrozenEntities implements Scannable, Indexed {
             throws IOException {
         ColumnIndex index =
                 columns.stream().map(one -> readyIndexOf(table, one, vshards)).toList().getFirst();
-        Objects.requireNonNull(indexed).reportUnfit(index, budget);
         QueryRow values = new QueryRow(table, unfit, budget);
-        Predicate<StoredRow> isNeeded =
+        String name = index.columnNames();
+        Column key = Column.string(Column.KEY);
+        Predicate<TableRow> isNeeded =
                 row -> {
-                    values.moveTo(row, index.columnNames());
-                    return vshards.contains(Table.vshardOf(row.key).value()) && filter.test(values);
+                    values.moveTo(row, name);
+                    return vshards.contains(
+                                    Table.vshardOf(String.valueOf(row.get(key, (_, _, _) -> {})))
+                                            .value())
+                            && filter.test(values);
                 };
         SearchView own = open(index, table, isNeeded, budget);
-        return own.forBudget(budget, own::close);
+        try {
+            return own.forBudget(budget, own::close);
+        } catch (IOException | RuntimeException failure) {
+            own.close();
+            throw failure;
+        }
     }
 
     private SearchView open(
-            ColumnIndex index, Table table, Predicate<StoredRow> isNeeded, Budget budget)
+            ColumnIndex index, Table table, Predicate<TableRow> isNeeded, Budget budget)
             throws IOException {
         IndexedView view = Objects.requireNonNull(indexed);
-        Set<String> changed = view.changedIn(index);
-        if (changed == null) {
+        List<RecentDocuments.Difference> differences = view.differences(index, isNeeded, budget);
+        if (differences == null) {
             throw SearchView.behind(index);
         }
-        return new SearchView(view, index, host.indexesOf(table), changed, isNeeded, unfit, budget);
+        return new SearchView(
+                view,
+                index,
+                differences,
+                unfit,
+                budget,
+                (asked, vshards, ranges, own) ->
+                        IndexLookup.best(
+                                view,
+                                host.indexesOf(table),
+                                asked,
+                                ranges,
+                                FirstRows.ANY,
+                                vshards,
+                                rowsOf(index.table()),
+                                own));
     }
 
     private ColumnIndex readyIndexOf(Table table, Column column, VShardSet vshards) {
@@ -237,16 +328,7 @@ final class TablesView extends FrozenEntities implements Scannable, Indexed {
                     "the index %s is being built, and a replica is at %d %%: retry later, and see `quorate health`"
                             .formatted(
                                     index.name(),
-                                    Math.min(
-                                            99,
-                                            100
-                                                    * done
-                                                    / Math.max(
-                                                            1,
-                                                            counts.applyAsLong(
-                                                                    index.table()
-                                                                            .type()
-                                                                            .name())))));
+                                    Math.min(99, 100 * done / Math.max(1, rowsOf(index.table())))));
         }
         return index;
     }

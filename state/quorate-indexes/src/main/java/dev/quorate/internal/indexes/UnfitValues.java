@@ -3,7 +3,9 @@ package dev.quorate.internal.indexes;
 import dev.quorate.api.Outcome;
 import dev.quorate.internal.rows.keyspace.EntityName;
 import dev.quorate.internal.types.PrintableText;
+import dev.quorate.query.Budget;
 import dev.quorate.query.QueryFailure;
+import dev.quorate.query.TableScan;
 import dev.quorate.types.KeySlot;
 import java.time.Duration;
 import java.util.Map;
@@ -47,6 +49,26 @@ final class UnfitValues {
                 Outcome.Code.REFUSED,
                 "a stored value cannot be read, so the result would be wrong: %s. Run a program that reads it, or repair it with backfillJson"
                         .formatted(row));
+    }
+
+    /// Passes on what an index has of such values; each description may be empty.
+    ///
+    /// @throws QueryFailure if a row cannot be decoded at all (rule V2)
+    static void report(ColumnIndex index, String unreadable, String unfit, Budget budget) {
+        if (!unreadable.isEmpty()) {
+            throw failure(unreadable);
+        }
+        if (!unfit.isEmpty()) {
+            budget.report(
+                    new TableScan(index.table().declared().name(), index.columnNames(), 0, unfit));
+        }
+    }
+
+    /// Records the values that a changed entry has as null.
+    StoredRow.Unfit recorder() {
+        return (row, column, cause) -> {
+            var _ = add(row, column, cause);
+        };
     }
 
     /// Records a value, and returns its description.

@@ -23,7 +23,9 @@ class ColumnIndexTest {
                                 List.of(Column.foldedText("value")))
                         .indexed(List.of("value"));
         ColumnIndex own = ColumnIndex.of(table).getFirst();
-        ColumnIndex other = new ColumnIndex(table, own.columns(), own.field(), 1);
+        ColumnIndex other =
+                new ColumnIndex(
+                        table, own.columns(), own.field(), 1, own.filters(), own.columnNames());
         KeyMarks.Frozen marks = new KeyMarks.Frozen(new GroupId(1), Map.of(), 0, 0);
         StoredRow row = new StoredRow(table, "key", EntityHead.ABSENT);
 

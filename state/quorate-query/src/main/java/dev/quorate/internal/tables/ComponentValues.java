@@ -1,6 +1,8 @@
 package dev.quorate.internal.tables;
 
+import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
+import dev.quorate.tables.ValueType;
 import dev.quorate.tables.Values;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -12,13 +14,23 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoField;
 import java.time.temporal.Temporal;
+import java.util.Collections;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Turns the components of entities into the values of columns.
 public final class ComponentValues {
+    private static final Set<Class<?>> FINE_TIMES =
+            Set.of(
+                    Instant.class,
+                    OffsetDateTime.class,
+                    ZonedDateTime.class,
+                    LocalDateTime.class,
+                    Duration.class);
+
     private ComponentValues() {}
 
     /// Like [Values#widen], also for the components of entities: times become milliseconds since
@@ -59,8 +71,18 @@ public final class ComponentValues {
         };
     }
 
+    /// Whether a column whose components have these classes may drop nanoseconds.
+    public static boolean dropsNanos(Column column, Set<Class<?>> classes) {
+        return column.type() == ValueType.LONG && !Collections.disjoint(classes, FINE_TIMES);
+    }
+
     /// Milliseconds with the nanoseconds that were dropped from them.
     public static BigDecimal exactMillis(long millis, int nanos) {
         return BigDecimal.valueOf(millis).add(BigDecimal.valueOf(nanos, 6));
+    }
+
+    /// The nanoseconds that [#exactMillis] has added.
+    public static int nanosIn(BigDecimal exact, long millis) {
+        return exact.subtract(BigDecimal.valueOf(millis)).movePointRight(6).intValue();
     }
 }

@@ -27,8 +27,11 @@ public interface EntitySource {
     /// Whether [#derive] can compute a column.
     boolean isInRecord(String column);
 
-    /// The value of a column for a value of [#RECORD].
+    /// This source for one row, which decodes its value of [#RECORD] only once.
+    EntitySource ofRow(Bytes record);
+
+    /// The value of a column for the record of [#ofRow].
     ///
     /// @throws InvalidInput if it does not fit
-    @Nullable Object derive(Column column, Bytes record);
+    @Nullable Object derive(Column column);
 }

@@ -16,7 +16,8 @@ public record FirstRows(
     /// The order is not known.
     public static final FirstRows ANY = new FirstRows(List.of(), Long.MAX_VALUE, null, () -> null);
 
-    /// One key of the order.
+    /// One key of the order. That of a time may be followed by a second one for its column, whose
+    /// values are [ComponentValues#exactMillis].
     ///
     /// @param column its position in the scanned table
     /// @param position its position in `after` and `last`

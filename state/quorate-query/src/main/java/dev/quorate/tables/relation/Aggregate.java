@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.roaringbitmap.longlong.Roaring64NavigableMap;
 
 /// A function of the rows of a group. Rows whose input is null do not count; without rows, counts
@@ -53,6 +54,11 @@ public final class Aggregate {
 
     private static Aggregate of(Kind kind, Expr input, int size) {
         return new Aggregate(kind, kind.name().toLowerCase(Locale.ROOT), input, input, size);
+    }
+
+    /// The same function of changed expressions.
+    Aggregate map(UnaryOperator<Expr> change) {
+        return new Aggregate(kind, name, change.apply(input), change.apply(by), size);
     }
 
     /// The number of rows, named `count`.

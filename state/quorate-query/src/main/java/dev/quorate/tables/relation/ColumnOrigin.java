@@ -1,7 +1,9 @@
 package dev.quorate.tables.relation;
 
 import dev.quorate.internal.tables.EntitySource;
+import dev.quorate.tables.Column;
 import dev.quorate.tables.Table;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +17,7 @@ record ColumnOrigin(EntitySource source, String column) {
 
     /// Null if the plan lacks the column, or has it from elsewhere.
     static @Nullable ColumnOrigin of(PlanNode plan, String name) {
-        if (plan.columns().stream().noneMatch(one -> one.name().equals(name))) {
+        if (!has(plan.columns(), name)) {
             return null;
         }
         return switch (plan) {
@@ -33,6 +35,15 @@ record ColumnOrigin(EntitySource source, String column) {
             case PlanNode.Filter _, PlanNode.Sort _, PlanNode.Join _, PlanNode.Input _ ->
                     below(plan, name);
         };
+    }
+
+    private static boolean has(List<Column> columns, String name) {
+        for (Column column : columns) {
+            if (column.name().equals(name)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// The origin for a column that a step reads.

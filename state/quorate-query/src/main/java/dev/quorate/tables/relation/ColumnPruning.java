@@ -14,7 +14,12 @@ final class ColumnPruning {
     private ColumnPruning() {}
 
     static PlanNode of(PlanNode plan) {
-        return prune(plan, namesOf(plan.columns()));
+        return plan.has(step ->
+                step instanceof PlanNode.Project
+                        || step instanceof PlanNode.Group
+                        || step instanceof PlanNode.Join)
+                ? prune(plan, namesOf(plan.columns()))
+                : plan;
     }
 
     private static List<String> namesOf(List<Column> columns) {

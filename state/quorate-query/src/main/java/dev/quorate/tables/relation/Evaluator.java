@@ -11,6 +11,7 @@ import dev.quorate.tables.Values;
 import java.math.BigDecimal;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,8 +37,10 @@ record Evaluator(Expr source, ValueType type, int column, Body body) {
             return new Evaluator(
                     expr, columns.get(position).type(), position, row -> row.get(position));
         }
-        List<Evaluator> operands =
-                expr.operands.stream().map(operand -> of(operand, columns)).toList();
+        List<Evaluator> operands = new ArrayList<>(expr.operands.size());
+        for (Expr operand : expr.operands) {
+            operands.add(of(operand, columns));
+        }
         return switch (expr.op) {
             case COLUMN, CONSTANT -> computed(expr, ValueType.of(expr.value), _ -> expr.value);
             case PLUS, MINUS, TIMES -> arithmetic(expr, operands);
@@ -247,9 +250,32 @@ record Evaluator(Expr source, ValueType type, int column, Body body) {
     }
 
     private static Evaluator comparison(Expr expr, List<Evaluator> operands, IntPredicate holds) {
-        operands.getFirst().requireComparable(operands.getLast());
+        Evaluator left = operands.getFirst();
+        Evaluator right = operands.getLast();
+        left.requireComparable(right);
+        if (left.isIntegerColumn() && right.isIntegerColumn()) {
+            return computed(
+                    expr,
+                    ValueType.BOOLEAN,
+                    row ->
+                            row.isNull(left.column) || row.isNull(right.column)
+                                    ? null
+                                    : (Object)
+                                            holds.test(
+                                                    compareTimes(row, left.column, right.column)));
+        }
         return binary(
                 expr, ValueType.BOOLEAN, operands, (a, b) -> holds.test(Values.compare(a, b)));
+    }
+
+    private boolean isIntegerColumn() {
+        return column >= 0 && type == ValueType.LONG;
+    }
+
+    /// Other integers have no nanoseconds.
+    private static int compareTimes(RowValues row, int left, int right) {
+        int order = Long.compare(row.getLong(left), row.getLong(right));
+        return order != 0 ? order : Integer.compare(row.nanosOf(left), row.nanosOf(right));
     }
 
     private static Evaluator membership(Expr expr, List<Evaluator> operands) {

@@ -26,6 +26,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,9 @@ public final class Expr {
         EXACT_TIME
     }
 
+    /// The operations that compare two values.
+    static final Set<Op> COMPARISONS = Set.of(Op.EQ, Op.NE, Op.LT, Op.LE, Op.GT, Op.GE);
+
     /// Holds for every row.
     public static final Expr TRUE = constant(true);
 
@@ -95,12 +99,15 @@ public final class Expr {
         this.op = op;
         this.operands = operands;
         this.value = value;
-        depth = 1 + operands.stream().mapToInt(operand -> operand.depth).max().orElse(0);
+        int deepest = 0;
+        long inOperands = 0;
+        for (Expr operand : operands) {
+            deepest = Math.max(deepest, operand.depth);
+            inOperands += operand.operations;
+        }
+        depth = 1 + deepest;
         InvalidInput.requireRange("depth of an expression", depth, 1, DEPTH_MAX);
-        operations =
-                operands.isEmpty()
-                        ? 0
-                        : 1 + operands.stream().mapToLong(operand -> operand.operations).sum();
+        operations = operands.isEmpty() ? 0 : 1 + inOperands;
         if (operations > OPERATIONS_MAX) {
             throw new InvalidInput(
                     InvalidInput.Problem.OUT_OF_RANGE,
@@ -153,6 +160,18 @@ public final class Expr {
         return new Expr(next, List.copyOf(all), "");
     }
 
+    /// The same operation on changed operands.
+    Expr map(UnaryOperator<Expr> change) {
+        List<Expr> changed = new ArrayList<>(operands);
+        changed.replaceAll(change);
+        return changed.equals(operands) ? this : new Expr(op, List.copyOf(changed), value);
+    }
+
+    /// This column of times, with the fraction of a millisecond.
+    Expr exactTime() {
+        return apply(Op.EXACT_TIME);
+    }
+
     /// A column is compared with times to the nanosecond, although it has only milliseconds.
     private Expr compare(Op next, Collection<?> others) {
         if (others.isEmpty()
@@ -160,11 +179,11 @@ public final class Expr {
                         .allMatch(one -> ComponentValues.droppedNanos(one).isPresent())) {
             return apply(next, others.toArray());
         }
-        return (op == Op.COLUMN ? apply(Op.EXACT_TIME) : this)
-                .apply(next, others.stream().map(Expr::exactTime).toArray());
+        return (op == Op.COLUMN ? exactTime() : this)
+                .apply(next, others.stream().map(Expr::exactConstant).toArray());
     }
 
-    private static Expr exactTime(Object time) {
+    private static Expr exactConstant(Object time) {
         BigDecimal millis =
                 ComponentValues.exactMillis(
                         (Long) constant(time).value,
@@ -199,7 +218,8 @@ public final class Expr {
     }
 
     /// The start of the hour, day, week, month or year of this time, both in milliseconds since the
-    /// epoch. Weeks begin on Monday.
+    /// epoch. Weeks begin on Monday. A `LocalDate` or `LocalDateTime` is local already: the zone
+    /// does not move it, and its result counts as if it were in UTC.
     public Expr floorTo(ChronoUnit unit, ZoneId zone) {
         var _ = new CalendarPeriods(unit, zone);
         return apply(Op.CALENDAR_FLOOR, unit.name(), zone.getId());
@@ -306,11 +326,17 @@ public final class Expr {
     /// The names of the columns that it reads.
     public Set<String> columns() {
         Set<String> names = new LinkedHashSet<>();
+        addColumnsTo(names);
+        return names;
+    }
+
+    private void addColumnsTo(Set<String> names) {
         if (op == Op.COLUMN) {
             names.add((String) value);
         }
-        operands.forEach(operand -> names.addAll(operand.columns()));
-        return names;
+        for (Expr operand : operands) {
+            operand.addColumnsTo(names);
+        }
     }
 
     /// This condition for rows with these columns; null counts as false.

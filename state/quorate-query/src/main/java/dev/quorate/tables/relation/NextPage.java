@@ -7,6 +7,7 @@ import dev.quorate.tables.Row;
 import dev.quorate.tables.Tuple;
 import dev.quorate.tables.Values;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -83,19 +84,21 @@ final class NextPage {
 
     /// @throws InvalidInput if the token is damaged, or of another query
     PlanNode after(String token) {
+        return continued(plan, PageToken.decode(identity(), token, this::readPosition));
+    }
+
+    private Tuple readPosition(BytesReader in) {
         List<Column> columns = sort.columns();
-        return continued(
-                plan,
-                PageToken.decode(
-                        identity(),
-                        token,
-                        in ->
-                                Tuple.copyOf(
-                                        i ->
-                                                Values.read(
-                                                        in.bytes(),
-                                                        columns.get(deciding.get(i)).type()),
-                                        deciding.size())));
+        return Tuple.copyOf(
+                        i -> Values.read(in.bytes(), columns.get(deciding.get(i)).type()),
+                        deciding.size())
+                .withNanos(i -> hasNanos(i) ? in.i32() : 0);
+    }
+
+    /// Whether a value of a position is a time whose nanoseconds decide the order (rule X16).
+    private boolean hasNanos(int value) {
+        return value < sort.keys().size()
+                && ExactTimes.hasNanos(sort, sort.keys().get(value).column());
     }
 
     String tokenOf(Row last) {
@@ -104,11 +107,17 @@ final class NextPage {
         for (int i = 0; i < position.width(); i++) {
             out.bytes(Values.write(new BytesWriter(), position.get(i)).finish());
         }
+        for (int i = 0; i < position.width(); i++) {
+            if (!position.isNull(i) && hasNanos(i)) {
+                out.i32(position.nanosOf(i));
+            }
+        }
         return PageToken.encode(identity(), out.finish());
     }
 
     private Tuple positionOf(Row last) {
-        return Tuple.copyOf(i -> last.values().get(shown[deciding.get(i)]), deciding.size());
+        return Tuple.copyOf(i -> last.values().get(shown[deciding.get(i)]), deciding.size())
+                .withNanos(i -> last.values().nanosOf(shown[deciding.get(i)]));
     }
 
     private PlanNode continued(PlanNode node, Tuple position) {
@@ -120,7 +129,11 @@ final class NextPage {
                 sort.input(),
                 sort.keys(),
                 sort.limit(),
-                Tuple.copyOf(column -> valueOf(column, position), shown.length));
+                Tuple.copyOf(column -> valueOf(column, position), shown.length)
+                        .withNanos(column ->
+                                deciding.contains(column)
+                                        ? position.nanosOf(deciding.indexOf(column))
+                                        : 0));
     }
 
     private @Nullable Object valueOf(int column, Tuple position) {
@@ -134,7 +147,7 @@ final class NextPage {
         List<Column> columns = sort.columns();
         deciding.forEach(
                 at -> out.text(columns.get(at).name()).text(columns.get(at).type().name()));
-        sort.all().forEach(step -> identify(step, out));
+        identify(sort, out);
         return out.finish();
     }
 
@@ -163,9 +176,12 @@ final class NextPage {
                             PlanNode.Input _ ->
                             out;
                 };
-        step.expressions()
-                .filter(one -> one.op != Expr.Op.COLUMN || step instanceof PlanNode.Filter)
-                .forEach(one -> out.bytes(one.identity()));
+        for (Expr one : step.expressions()) {
+            if (one.op != Expr.Op.COLUMN || step instanceof PlanNode.Filter) {
+                out.bytes(one.identity());
+            }
+        }
+        step.inputs().forEach(input -> identify(input, out));
     }
 
     private static InvalidInput refused(String detail) {

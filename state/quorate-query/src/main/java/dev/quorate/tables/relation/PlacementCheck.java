@@ -38,9 +38,10 @@ public final class PlacementCheck {
 
     /// The same plan, in which a scan that must not skip vShards reads all.
     static PlanNode widen(PlanNode node, Queries queries) {
-        return node instanceof PlanNode.Scan scan
-                        && scan.reliesOnPlacement()
-                        && !holds(queries, scan.table(), scan.vshards())
+        if (!node.has(step -> step instanceof PlanNode.Scan scan && scan.reliesOnPlacement())) {
+            return node;
+        }
+        return node instanceof PlanNode.Scan scan && !holds(queries, scan.table(), scan.vshards())
                 ? new PlanNode.Scan(scan.table(), VShardSet.ALL)
                 : node.on(node.inputs().stream().map(input -> widen(input, queries)).toList());
     }

@@ -5,8 +5,10 @@ import dev.quorate.tables.Table;
 import dev.quorate.tables.Tuple;
 import dev.quorate.tables.ValueType;
 import dev.quorate.types.VShardSet;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +75,7 @@ sealed interface PlanNode {
         /// those that decide the order.
         Sort over(PlanNode other) {
             List<String> before = input.columns().stream().map(Column::name).toList();
-            List<Column> columns = other.columns();
+            int[] sources = positionsIn(before, other.columns());
             Tuple last = after;
             return new Sort(
                     other,
@@ -82,12 +84,23 @@ sealed interface PlanNode {
                     last == null
                             ? null
                             : Tuple.copyOf(
-                                    i -> {
-                                        int at = before.indexOf(columns.get(i).name());
-                                        return at < 0 ? null : last.get(at);
-                                    },
-                                    columns.size()));
+                                            i -> sources[i] < 0 ? null : last.get(sources[i]),
+                                            sources.length)
+                                    .withNanos(i -> last.nanosOf(sources[i])));
         }
+    }
+
+    /// The position of each column among some names, or -1. A join may repeat a name.
+    private static int[] positionsIn(List<String> names, List<Column> columns) {
+        List<String> left = new ArrayList<>(names);
+        int[] positions = new int[columns.size()];
+        for (int i = 0; i < positions.length; i++) {
+            positions[i] = left.indexOf(columns.get(i).name());
+            if (positions[i] >= 0) {
+                left.set(positions[i], "");
+            }
+        }
+        return positions;
     }
 
     /// The part of an aggregation that a [Group] does.
@@ -110,14 +123,15 @@ sealed interface PlanNode {
             case Filter _, Sort _, Union _ -> inputs().getFirst().columns();
             case Project(PlanNode input, List<String> names, List<Expr> values) -> {
                 List<Column> source = input.columns();
-                yield IntStream.range(0, names.size())
-                        .mapToObj(i -> {
-                            Evaluator value = Evaluator.of(values.get(i), source);
-                            return value.column() >= 0
+                List<Column> columns = new ArrayList<>(names.size());
+                for (int i = 0; i < names.size(); i++) {
+                    Evaluator value = Evaluator.of(values.get(i), source);
+                    columns.add(
+                            value.column() >= 0
                                     ? source.get(value.column()).named(names.get(i))
-                                    : Column.of(names.get(i), value.type());
-                        })
-                        .toList();
+                                    : Column.of(names.get(i), value.type()));
+                }
+                yield Collections.unmodifiableList(columns);
             }
             case Join join ->
                     join.kind().returnsPairs()
@@ -169,20 +183,32 @@ sealed interface PlanNode {
     }
 
     /// The expressions that this step evaluates.
-    default Stream<Expr> expressions() {
+    default List<Expr> expressions() {
         return switch (this) {
-            case Scan _, Input _, Union _, Sort _ -> Stream.empty();
-            case Filter filter -> Stream.of(filter.condition());
-            case Project project -> project.values().stream();
-            case Join join -> Stream.of(join.condition());
+            case Scan _, Input _, Union _, Sort _ -> List.of();
+            case Filter filter -> List.of(filter.condition());
+            case Project project -> project.values();
+            case Join join -> List.of(join.condition());
             case Group group ->
-                    group.aggregates().stream().flatMap(one -> Stream.of(one.input, one.by));
+                    group.aggregates().stream()
+                            .flatMap(one -> Stream.of(one.input, one.by))
+                            .toList();
         };
     }
 
     /// This step and all below it.
     default Stream<PlanNode> all() {
         return Stream.concat(Stream.of(this), inputs().stream().flatMap(PlanNode::all));
+    }
+
+    /// Whether this step or one below it passes a test.
+    default boolean has(Predicate<PlanNode> test) {
+        for (PlanNode input : inputs()) {
+            if (input.has(test)) {
+                return true;
+            }
+        }
+        return test.test(this);
     }
 
     /// Whether it handles one row at a time.
@@ -196,6 +222,8 @@ sealed interface PlanNode {
     }
 
     static <T> List<T> concat(List<T> left, List<T> right) {
-        return Stream.concat(left.stream(), right.stream()).toList();
+        List<T> both = new ArrayList<>(left);
+        both.addAll(right);
+        return Collections.unmodifiableList(both);
     }
 }

@@ -36,7 +36,14 @@ record Pushdown(
 
     /// The same plan, in which a scan for given keys reads only their vShards.
     static PlanNode narrowScans(PlanNode plan) {
-        return NONE.narrow(plan);
+        return plan.has(Pushdown::mayNameKeys) ? NONE.narrow(plan) : plan;
+    }
+
+    /// A projection may give the key another name.
+    private static boolean mayNameKeys(PlanNode step) {
+        return step instanceof PlanNode.Filter filter
+                && (!(filter.input() instanceof PlanNode.Scan)
+                        || filter.condition().columns().contains(Column.KEY));
     }
 
     private PlanNode narrow(PlanNode node) {
@@ -78,12 +85,22 @@ record Pushdown(
             case PlanNode.Filter filter -> and(filter.condition(), filter.input().columns());
             case PlanNode.Project project -> {
                 List<Column> source = project.input().columns();
-                yield moved(at -> Evaluator.of(project.values().get(at), source).column());
+                yield moved(at -> positionOf(project.values().get(at), source))
+                        .with(
+                                moved(
+                                        first,
+                                        at -> {
+                                            Expr value = project.values().get(at);
+                                            return positionOf(
+                                                    value.op == Expr.Op.EXACT_TIME
+                                                            ? value.operands.getFirst()
+                                                            : value,
+                                                    source);
+                                        }));
             }
             case PlanNode.Join join -> {
                 int leftWidth = join.left().columns().size();
-                yield with(FirstRows.ANY)
-                        .moved(at -> side == 1 ? at - leftWidth : at < leftWidth ? at : -1);
+                yield moved(at -> side == 1 ? at - leftWidth : at < leftWidth ? at : -1);
             }
             case PlanNode.Union _ -> with(FirstRows.ANY);
             // a row that is left out would change an aggregate, or make room below a limit
@@ -101,6 +118,8 @@ record Pushdown(
         return new Pushdown(strings, integers, ranges, order);
     }
 
+    /// The conditions in other columns, without the order.
+    ///
     /// @param positions the new position of each column; negative to drop its conditions
     private Pushdown moved(IntUnaryOperator positions) {
         return new Pushdown(
@@ -118,18 +137,27 @@ record Pushdown(
                                 new ColumnRanges(positions.applyAsInt(one.column()), one.ranges()))
                         .filter(one -> one.column() >= 0)
                         .toList(),
-                new FirstRows(
-                        first.keys().stream()
-                                .map(one ->
-                                        new FirstRows.Key(
-                                                positions.applyAsInt(one.column()),
-                                                one.position(),
-                                                one.isDescending()))
-                                .takeWhile(one -> one.column() >= 0)
-                                .toList(),
-                        first.limit(),
-                        first.after(),
-                        first.last()));
+                FirstRows.ANY);
+    }
+
+    private static FirstRows moved(FirstRows order, IntUnaryOperator positions) {
+        return new FirstRows(
+                order.keys().stream()
+                        .map(one ->
+                                new FirstRows.Key(
+                                        positions.applyAsInt(one.column()),
+                                        one.position(),
+                                        one.isDescending()))
+                        .takeWhile(one -> one.column() >= 0)
+                        .toList(),
+                order.limit(),
+                order.after(),
+                order.last());
+    }
+
+    /// -1 unless the value is a column.
+    private static int positionOf(Expr value, List<Column> source) {
+        return value.op == Expr.Op.COLUMN ? Column.indexOf(source, (String) value.value) : -1;
     }
 
     private Pushdown and(Expr condition, List<Column> columns) {
@@ -156,13 +184,9 @@ record Pushdown(
                     one.ranges(),
                     (left, right) -> ImpliedRanges.both(columns.get(one.column()), left, right));
         }
-        return new Pushdown(
-                moreStrings,
-                moreIntegers,
-                byColumn.entrySet().stream()
-                        .map(one -> new ColumnRanges(one.getKey(), one.getValue()))
-                        .toList(),
-                first);
+        List<ColumnRanges> moreRanges = new ArrayList<>();
+        byColumn.forEach((column, own) -> moreRanges.add(new ColumnRanges(column, own)));
+        return new Pushdown(moreStrings, moreIntegers, moreRanges, first);
     }
 
     /// The strings that a column can have where a condition holds; null for any value.

@@ -1,7 +1,6 @@
 package dev.quorate.tables.relation;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.internal.tables.EntitySource;
 import dev.quorate.internal.tables.PageToken;
 import dev.quorate.node.Queries;
 import dev.quorate.node.RejectedException;
@@ -46,9 +45,12 @@ public final class Relation {
     private Relation(PlanNode plan) {
         this.plan = plan;
         columns = plan.columns();
-        plan.expressions()
-                .forEach(one -> TypedConstants.check(one, name -> ColumnOrigin.below(plan, name)));
-        if (plan.expressions().anyMatch(TypedConstants::needsNanos)
+        boolean needsNanos = false;
+        for (Expr one : plan.expressions()) {
+            TypedConstants.check(one, name -> ColumnOrigin.below(plan, name));
+            needsNanos |= TypedConstants.needsNanos(one);
+        }
+        if (needsNanos
                 && (plan instanceof PlanNode.Join
                         || !(plan.inputs().getFirst().core() instanceof PlanNode.Scan))) {
             throw new InvalidInput(
@@ -96,12 +98,16 @@ public final class Relation {
     /// conditions or after a join. Of other conditions, comparisons of integer columns with
     /// constants are the cheapest.
     public Relation where(Expr condition) {
+        return filter(withLocalPeriods(condition));
+    }
+
+    private Relation filter(Expr condition) {
         var _ = condition.test(columns);
-        TypedConstants.check(condition, name -> ColumnOrigin.of(plan, name));
-        return new Relation(
-                plan instanceof PlanNode.Sort sort && sort.limit() == PlanNode.Sort.UNLIMITED
-                        ? sort.on(List.of(new PlanNode.Filter(sort.input(), condition)))
-                        : new PlanNode.Filter(plan, condition));
+        if (plan instanceof PlanNode.Sort sort && sort.limit() == PlanNode.Sort.UNLIMITED) {
+            TypedConstants.check(condition, name -> ColumnOrigin.of(plan, name));
+            return new Relation(sort.on(List.of(new PlanNode.Filter(sort.input(), condition))));
+        }
+        return new Relation(new PlanNode.Filter(plan, condition));
     }
 
     /// Only these columns, in this order.
@@ -114,7 +120,13 @@ public final class Relation {
         List<String> others = uniqueNames().stream().filter(other -> !other.equals(name)).toList();
         return project(
                 PlanNode.concat(others, List.of(name)),
-                PlanNode.concat(others.stream().map(Expr::column).toList(), List.of(value)));
+                PlanNode.concat(
+                        others.stream().map(Expr::column).toList(),
+                        List.of(withLocalPeriods(value))));
+    }
+
+    private Expr withLocalPeriods(Expr expr) {
+        return TypedConstants.withLocalPeriods(expr, name -> ColumnOrigin.of(plan, name));
     }
 
     /// Names each column `prefix.name`, to tell the sides of a join apart.
@@ -236,7 +248,7 @@ public final class Relation {
 
     /// Sorts by these keys, and then by the row's key and its other columns.
     public Relation orderBy(SortKey... keys) {
-        var _ = SortKey.order(List.of(keys), columns);
+        var _ = SortKey.positions(List.of(keys), columns);
         return new Relation(new PlanNode.Sort(plan, List.of(keys), PlanNode.Sort.UNLIMITED, null));
     }
 
@@ -297,9 +309,7 @@ public final class Relation {
 
     /// Runs the query. The stream must be closed.
     public Stream<Row> stream(Queries queries) {
-        ColumnOrigin record = ColumnOrigin.of(plan, EntitySource.RECORD.name());
-        EntitySource source = record == null ? null : record.source();
-        return RelationRun.start(plan, queries).map(values -> new Row(source, columns, values));
+        return RelationRun.start(plan, queries);
     }
 
     /// Runs the query, whose rows must fit into 64 MiB.

@@ -1,5 +1,6 @@
 package dev.quorate.tables.relation;
 
+import dev.quorate.internal.query.BoundedOperation;
 import dev.quorate.internal.query.Precondition;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
@@ -64,6 +65,10 @@ public final class RelationFunctions {
                     RelationFunctions::gather,
                     RelationFunctions::combine);
 
+    /// The same on the lanes, also for a plan that only filters and projects.
+    static final BoundedOperation<Scannable, PlanNode, SmallResult> BOUNDED =
+            new BoundedOperation<>(GATHER);
+
     static final Round<Stage, Long> STAGE =
             Round.of(
                     "quorate.relation.stage",
@@ -95,7 +100,7 @@ public final class RelationFunctions {
 
     /// All of them.
     public static final List<QueryFunction<?, ?>> ALL =
-            List.of(GATHER, STAGE, SCAN, PlacementCheck.PLACED, HAS_COLUMNS);
+            List.of(GATHER, BOUNDED, STAGE, SCAN, PlacementCheck.PLACED, HAS_COLUMNS);
 
     private RelationFunctions() {}
 
@@ -141,8 +146,10 @@ public final class RelationFunctions {
                 out -> {
                     if (plan instanceof PlanNode.Group group) {
                         new HashGrouping(group, CallerBudget.INSTANCE).combine(both, out);
+                    } else if (plan instanceof PlanNode.Sort sort) {
+                        new RowSorter(sort, CallerBudget.INSTANCE).run(both, out);
                     } else {
-                        new RowSorter((PlanNode.Sort) plan, CallerBudget.INSTANCE).run(both, out);
+                        both.forEach(out);
                     }
                 });
     }

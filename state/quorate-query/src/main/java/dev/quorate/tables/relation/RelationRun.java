@@ -3,28 +3,46 @@ package dev.quorate.tables.relation;
 import dev.quorate.api.Outcome;
 import dev.quorate.internal.node.PlanOptions;
 import dev.quorate.internal.tables.EntitySource;
+import dev.quorate.internal.tables.RowCondition;
 import dev.quorate.node.Job;
 import dev.quorate.node.Queries;
 import dev.quorate.node.RejectedException;
+import dev.quorate.query.Gathered;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.query.Receipt;
 import dev.quorate.query.TableScan;
+import dev.quorate.tables.Column;
+import dev.quorate.tables.InvalidInput;
+import dev.quorate.tables.Row;
 import dev.quorate.tables.Table;
 import dev.quorate.tables.Tuple;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses how a plan runs: as one gather if its result is small, as a stream if it only filters
-/// and projects, and otherwise as a job.
+/// Chooses how a plan runs: like a read if an index bounds it, as one gather if its result is
+/// small, as a stream if it only filters and projects, and otherwise as a job.
 final class RelationRun {
     private RelationRun() {}
 
-    static Stream<Tuple> start(PlanNode plan, Queries queries) {
+    static Stream<Row> start(PlanNode plan, Queries queries) {
+        List<Column> columns = plan.columns();
+        List<Row> page =
+                plan instanceof PlanNode.Sort sort
+                                && sort.limit() <= RowSorter.TOP_MAX
+                                && columns.contains(EntitySource.RECORD)
+                        ? pageOfRecords(plan, queries)
+                        : null;
+        if (page != null) {
+            return page.stream();
+        }
+        ColumnOrigin record = ColumnOrigin.of(plan, EntitySource.RECORD.name());
+        EntitySource source = record == null ? null : record.source();
         try {
-            return run(plan, queries);
+            return runExactly(plan, queries).map(values -> new Row(source, columns, values));
         } catch (RejectedException refused) {
             RecordFallback fallback =
                     refused.outcome().code() == Outcome.Code.UNSUPPORTED
@@ -33,47 +51,118 @@ final class RelationRun {
             if (fallback == null) {
                 throw refused;
             }
-            return run(fallback.plan(), queries).map(fallback::complete);
+            return runExactly(fallback.plan(), queries).map(fallback::complete);
         }
     }
 
+    /// Null if the replicas must derive all columns, since they report the values that do not fit.
+    private static @Nullable List<Row> pageOfRecords(PlanNode plan, Queries queries) {
+        RecordFallback lean = RecordFallback.of(plan);
+        if (lean == null) {
+            return null;
+        }
+        try (Stream<Tuple> rows = runExactly(lean.plan(), queries)) {
+            List<Tuple> found = rows.toList();
+            try {
+                return found.stream().map(lean::complete).toList();
+            } catch (InvalidInput _) {
+                return null;
+            }
+        }
+    }
+
+    private static Stream<Tuple> runExactly(PlanNode plan, Queries queries) {
+        ExactTimes exact = ExactTimes.of(plan);
+        return exact == null ? run(plan, queries) : run(exact.plan(), queries).map(exact::complete);
+    }
+
     private static Stream<Tuple> run(PlanNode whole, Queries given) {
-        List<String> aggregated = aggregatedIn(whole);
+        boolean hasGroups = whole.has(PlanNode.Group.class::isInstance);
+        List<String> aggregated = hasGroups ? aggregatedIn(whole) : List.of();
         Queries asked =
                 aggregated.isEmpty()
                         ? given
                         : given.onReceipt(receipt -> requireFit(receipt, aggregated));
         PlanNode plan = Pushdown.narrowScans(PlacementCheck.widen(ColumnPruning.of(whole), asked));
-        List<Table> tables = scansOf(plan).map(PlanNode.Scan::table).toList();
-        Queries queries =
-                Relation.narrow(
-                        tables.stream().anyMatch(table -> table.source() != null)
-                                ? asked.with(
-                                        PlanOptions.requiring(
-                                                RelationFunctions.HAS_COLUMNS, tables))
-                                : asked,
-                        plan.all()
-                                .map(node ->
-                                        node instanceof PlanNode.Scan scan
-                                                ? scan.vshards()
-                                                : VShardSet.NONE)
-                                .reduce(VShardSet.NONE, VShardSet::union));
-        if (plan.core() instanceof PlanNode.Scan) {
-            return queries.stream(RelationFunctions.SCAN, plan);
-        }
-        if (plan.all().anyMatch(node -> node.inputs().size() > 1)) {
-            return queries.atOneMomentIfPossible()
+        if (plan.has(node -> node.inputs().size() > 1)) {
+            VShardSet stored =
+                    scansOf(plan)
+                            .map(PlanNode.Scan::vshards)
+                            .reduce(VShardSet.NONE, VShardSet::union);
+            return withColumns(Relation.narrow(asked, stored), plan)
+                    .atOneMomentIfPossible()
                     .with(PlanOptions.readingOnly(tablesOf(plan)))
                     .streamJob(
                             "quorate.join " + String.join(", ", tablesOf(plan)),
                             job -> rowsOf(job, plan));
         }
+        VShardSet stored = scanOf(plan).vshards();
+        Queries queries = stored.equals(VShardSet.ALL) ? asked : Relation.narrow(asked, stored);
+        return runOnOneTable(plan, aggregatesEntities(plan) ? atOneMoment(queries, plan) : queries);
+    }
+
+    private static Stream<Tuple> runOnOneTable(PlanNode plan, Queries queries) {
+        if (plan.core() instanceof PlanNode.Scan) {
+            RelationFunctions.SmallResult few = readBounded(plan, queries);
+            return few == null
+                    ? withColumns(queries, plan).stream(RelationFunctions.SCAN, plan)
+                    : few.rows().stream();
+        }
         List<Tuple> gathered = gather(plan, queries);
         return gathered != null
                 ? gathered.stream()
-                : queries.streamJob(
-                        "quorate.relation " + String.join(", ", tablesOf(plan)),
-                        job -> rowsOf(job, plan));
+                : withColumns(queries, plan).streamJob(nameOf(plan), job -> rowsOf(job, plan));
+    }
+
+    private static String nameOf(PlanNode plan) {
+        return "quorate.relation " + String.join(", ", tablesOf(plan));
+    }
+
+    /// Rule X14.
+    private static Queries withColumns(Queries queries, PlanNode plan) {
+        List<Table> tables = scansOf(plan).map(PlanNode.Scan::table).toList();
+        return tables.stream().anyMatch(table -> table.source() != null)
+                ? queries.with(PlanOptions.requiring(RelationFunctions.HAS_COLUMNS, tables))
+                : queries;
+    }
+
+    /// For a plan with one scan.
+    private static boolean aggregatesEntities(PlanNode plan) {
+        return scanOf(plan).table().source() != null && plan.has(PlanNode.Group.class::isInstance);
+    }
+
+    private static PlanNode.Scan scanOf(PlanNode plan) {
+        return plan instanceof PlanNode.Scan scan ? scan : scanOf(plan.inputs().getFirst());
+    }
+
+    /// Rule P7: only writes to the rows that pass the first filters invalidate the views.
+    private static Queries atOneMoment(Queries queries, PlanNode plan) {
+        Expr filter = Expr.TRUE;
+        for (PlanNode step = plan;
+                !(step instanceof PlanNode.Scan);
+                step = step.inputs().getFirst()) {
+            filter = step instanceof PlanNode.Filter own ? filter.and(own.condition()) : Expr.TRUE;
+        }
+        Table table = scanOf(plan).table();
+        return queries.atOneMomentIfPossible()
+                .with(
+                        PlanOptions.readingOnly(
+                                List.of(table.name()),
+                                filter.equals(Expr.TRUE)
+                                        ? Bytes.EMPTY
+                                        : new RowCondition(table.only(filter.columns()), filter)
+                                                .encode()));
+    }
+
+    /// Null unless the replicas find that an index or keys bound the plan (rule P3).
+    private static RelationFunctions.@Nullable SmallResult readBounded(
+            PlanNode plan, Queries queries) {
+        return scanOf(plan).table().source() != null
+                        && queries.gatherPartial(RelationFunctions.BOUNDED, plan)
+                                instanceof Gathered.Complete<RelationFunctions.SmallResult> read
+                        && !read.value().isTooLarge()
+                ? read.value()
+                : null;
     }
 
     /// Each row follows the scans so far, so a caller that takes only some gets no wrong aggregate.
@@ -123,7 +212,10 @@ final class RelationRun {
     /// Gathers the lowest aggregation or limit, and runs the steps above it here; null if that
     /// result may be large.
     private static @Nullable List<Tuple> gather(PlanNode plan, Queries queries) {
-        PlanNode lowest = plan.all().filter(RelationRun::isLowest).findFirst().orElseThrow();
+        PlanNode lowest = plan;
+        while (!isLowest(lowest)) {
+            lowest = lowest.inputs().getFirst();
+        }
         if (lowest instanceof PlanNode.Sort sort && sort.limit() > RowSorter.TOP_MAX) {
             return null;
         }
@@ -131,11 +223,14 @@ final class RelationRun {
                 lowest instanceof PlanNode.Group group
                         ? group.as(PlanNode.Phase.PARTIAL, group.input())
                         : lowest;
+        RelationFunctions.SmallResult bounded = readBounded(remote, queries);
         RelationFunctions.SmallResult gathered =
-                (isPageOfIndex(lowest) ? queries.with(PlanOptions.undivided()) : queries)
-                        .gather(RelationFunctions.GATHER, remote);
+                bounded != null ? bounded : readViews(remote, queries, aggregatesEntities(plan));
         if (gathered.isTooLarge()) {
             return null;
+        }
+        if (plan instanceof PlanNode.Sort && isLowest(plan)) {
+            return gathered.rows();
         }
         int width = plan.columns().size();
         List<Tuple> rows = new ArrayList<>();
@@ -148,6 +243,19 @@ final class RelationRun {
             throw new RejectedException(failure.outcome());
         }
         return rows;
+    }
+
+    private static RelationFunctions.SmallResult readViews(
+            PlanNode plan, Queries queries, boolean isOneMoment) {
+        Queries own =
+                queries.with(
+                        isPageOfIndex(plan)
+                                ? PlanOptions.undivided()
+                                : PlanOptions.dividingViews());
+        return isOneMoment
+                ? withColumns(own, plan)
+                        .job(nameOf(plan), job -> job.gather(RelationFunctions.GATHER, plan))
+                : own.gather(RelationFunctions.GATHER, plan);
     }
 
     /// Each part of a divided query would read a whole page.

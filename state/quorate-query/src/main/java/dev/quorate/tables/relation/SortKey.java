@@ -4,10 +4,9 @@ import dev.quorate.tables.Column;
 import dev.quorate.tables.RowValues;
 import dev.quorate.tables.ValueType;
 import dev.quorate.tables.Values;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One key of an order. NaN and null come last in both directions.
@@ -26,12 +25,10 @@ public record SortKey(String column, boolean isDescending) {
     /// columns, the row's key first (rule Q9).
     public static Comparator<RowValues> order(List<SortKey> keys, List<Column> columns) {
         int[] order = positions(keys, columns);
-        int[] signs =
-                IntStream.range(0, order.length)
-                        .map(i -> i < keys.size() && keys.get(i).isDescending ? -1 : 1)
-                        .toArray();
+        int[] signs = new int[order.length];
         boolean[] isInteger = new boolean[order.length];
         for (int i = 0; i < order.length; i++) {
+            signs[i] = i < keys.size() && keys.get(i).isDescending ? -1 : 1;
             isInteger[i] = columns.get(order[i]).type() == ValueType.LONG;
         }
         return (left, right) -> {
@@ -53,19 +50,24 @@ public record SortKey(String column, boolean isDescending) {
 
     /// The columns that [#order] compares, in that sequence.
     static int[] positions(List<SortKey> keys, List<Column> columns) {
-        List<Integer> first =
-                keys.stream()
-                        .map(key ->
-                                Evaluator.of(Expr.column(key.column), columns)
-                                        .requireOrdered()
-                                        .column())
-                        .toList();
-        Stream<Integer> rest =
-                IntStream.range(0, columns.size())
-                        .boxed()
-                        .filter(i -> columns.get(i).type().isOrdered() && !first.contains(i))
-                        .sorted(Comparator.comparing(i -> !isKey(columns.get(i))));
-        return Stream.concat(first.stream(), rest).mapToInt(i -> i).toArray();
+        int[] order = new int[keys.size() + columns.size()];
+        boolean[] isTaken = new boolean[columns.size()];
+        int count = 0;
+        for (SortKey key : keys) {
+            order[count] = Evaluator.of(Expr.column(key.column), columns).requireOrdered().column();
+            isTaken[order[count++]] = true;
+        }
+        for (boolean takesKeys : List.of(true, false)) {
+            for (int i = 0; i < columns.size(); i++) {
+                if (!isTaken[i]
+                        && columns.get(i).type().isOrdered()
+                        && (!takesKeys || isKey(columns.get(i)))) {
+                    isTaken[i] = true;
+                    order[count++] = i;
+                }
+            }
+        }
+        return Arrays.copyOf(order, count);
     }
 
     /// Whether a column has the keys of a table or of its elements, perhaps under a prefix.

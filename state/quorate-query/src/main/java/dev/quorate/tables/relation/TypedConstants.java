@@ -7,7 +7,9 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -34,10 +36,14 @@ final class TypedConstants {
 
     /// @param origins by the names of the columns
     static void check(Expr expr, Function<String, @Nullable ColumnOrigin> origins) {
+        if (expr.operands.isEmpty()) {
+            return;
+        }
         expr.operands.forEach(operand -> check(operand, origins));
         List<Expr> constants =
                 expr.operands.stream().filter(one -> one.op == Expr.Op.CONSTANT).toList();
         requireSameUnit(expr, origins);
+        requireInstant(expr, origins);
         if (constants.isEmpty() || expr.op == Expr.Op.IF) {
             return;
         }
@@ -67,6 +73,42 @@ final class TypedConstants {
         }
     }
 
+    /// The same expression, in which the calendar periods of local dates and times ignore the zone.
+    static Expr withLocalPeriods(Expr expr, Function<String, @Nullable ColumnOrigin> origins) {
+        Set<String> units =
+                expr.op == Expr.Op.CALENDAR_FLOOR
+                        ? unitsOf(expr.operands.getFirst(), origins)
+                        : Set.of();
+        boolean isDate = units.equals(Set.of(LocalDate.class.getSimpleName()));
+        if (!isDate && !units.equals(Set.of(LocalDateTime.class.getSimpleName()))) {
+            return expr.map(operand -> withLocalPeriods(operand, origins));
+        }
+        Expr time = expr.operands.getFirst();
+        return (isDate ? time.times(Duration.ofDays(1).toMillis()) : time)
+                .floorTo(ChronoUnit.valueOf((String) expr.operands.get(1).value), ZoneOffset.UTC);
+    }
+
+    /// The periods of a zone are those of instants.
+    private static void requireInstant(
+            Expr expr, Function<String, @Nullable ColumnOrigin> origins) {
+        if (expr.op != Expr.Op.CALENDAR_FLOOR) {
+            return;
+        }
+        Set<String> units = new TreeSet<>(unitsOf(expr.operands.getFirst(), origins));
+        units.removeAll(Set.of(Instant.class.getSimpleName(), UNDECLARED));
+        if (expr.operands.getLast().value.equals(ZoneOffset.UTC.getId())) {
+            units.remove(LocalDateTime.class.getSimpleName());
+        }
+        if (!units.isEmpty()) {
+            throw refused(
+                    expr,
+                    "a zone does not apply to "
+                            + units
+                            + "; compute the period of a local date or time in with(), and that of"
+                            + " a duration with a fixed width");
+        }
+    }
+
     /// The keys of a join must count the same thing.
     static void checkKeys(String leftKey, PlanNode left, String rightKey, PlanNode right) {
         Set<String> units = new TreeSet<>(unitsOf(ColumnOrigin.of(left, leftKey)));
@@ -81,14 +123,13 @@ final class TypedConstants {
     private static void requireSameUnit(
             Expr expr, Function<String, @Nullable ColumnOrigin> origins) {
         boolean isSum = expr.op == Expr.Op.PLUS || expr.op == Expr.Op.MINUS;
-        if (!isSum && !ORDERS.contains(expr.op) && !EQUALITIES.contains(expr.op)) {
+        if ((!isSum && !ORDERS.contains(expr.op) && !EQUALITIES.contains(expr.op))
+                || expr.columns().size() <= 1) {
             return;
         }
         Set<String> units = new TreeSet<>();
         expr.operands.forEach(operand -> units.addAll(unitsOf(operand, origins)));
-        if (units.size() > 1
-                && expr.columns().size() > 1
-                && (!isSum || units.contains(LocalDate.class.getSimpleName()))) {
+        if (units.size() > 1 && (!isSum || units.contains(LocalDate.class.getSimpleName()))) {
             throw otherKinds(expr, units);
         }
     }
@@ -128,7 +169,10 @@ final class TypedConstants {
     /// Whether its result depends on the fractions of a millisecond, which only a scan's own rows
     /// have.
     static boolean needsNanos(Expr expr) {
-        if (expr.operands.isEmpty() || expr.operands.getFirst().op != Expr.Op.EXACT_TIME) {
+        if (expr.operands.isEmpty()) {
+            return false;
+        }
+        if (expr.operands.getFirst().op != Expr.Op.EXACT_TIME) {
             return expr.operands.stream().anyMatch(TypedConstants::needsNanos);
         }
         Expr bound = expr.operands.getLast();

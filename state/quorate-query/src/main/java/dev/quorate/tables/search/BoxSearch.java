@@ -1,5 +1,6 @@
 package dev.quorate.tables.search;
 
+import dev.quorate.internal.query.BoundedOperation;
 import dev.quorate.internal.tables.LuceneFields;
 import dev.quorate.query.Budget;
 import dev.quorate.query.Formats;
@@ -10,7 +11,6 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.VShardSet;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +25,7 @@ import org.apache.lucene.search.BooleanQuery;
 import org.apache.lucene.search.BoostQuery;
 import org.apache.lucene.search.CollectionStatistics;
 import org.apache.lucene.search.ConstantScoreQuery;
+import org.apache.lucene.search.DocIdSet;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.PhraseQuery;
@@ -35,7 +36,6 @@ import org.apache.lucene.search.Scorer;
 import org.apache.lucene.search.TermStatistics;
 import org.apache.lucene.search.Weight;
 import org.apache.lucene.util.BytesRef;
-import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
 /// The search for one page of a [SearchBox], as it travels and as a group runs it.
@@ -71,6 +71,36 @@ record BoxSearch(
                                             Hit.NEAREST_FIRST,
                                             search.request().count()),
                                     Math.min(SearchBox.TOTAL_MAX, left.total() + right.total())));
+
+    static final BoundedOperation<Indexed, BoxSearch, Found> BOUNDED =
+            new BoundedOperation<>(OPERATION);
+
+    /// Counts the statistics in place of the given ones, and searches with them: a first page in
+    /// one round.
+    static final BoundedOperation<Indexed, BoxSearch, Scored> FIRST_PAGE =
+            new BoundedOperation<>(
+                    GatherOperation.of(
+                            "quorate.text.box.first",
+                            Indexed.class,
+                            OPERATION.requests(),
+                            Formats.of((out, page) -> page.writeTo(out), Scored::read),
+                            (view, mask, search, budget) -> search.runFirst(view, mask, budget),
+                            (_, left, _) -> left),
+                    /* needsOneGroup= */ true);
+
+    /// Hits, and the statistics of their scores.
+    record Scored(BoxStatistics statistics, Found found) {
+        void writeTo(BytesWriter out) {
+            out.i32(statistics.lengths().size()).i32(statistics.frequencies().size());
+            statistics.writeTo(out).bytes(OPERATION.results().encode(found));
+        }
+
+        static Scored read(BytesReader in) {
+            return new Scored(
+                    BoxStatistics.read(in, in.count(Float.BYTES), in.count(Integer.BYTES)),
+                    OPERATION.results().decode(in.bytes()));
+        }
+    }
 
     record Weighted(String column, float weight) {}
 
@@ -114,43 +144,90 @@ record BoxSearch(
                 new AtomicInteger());
     }
 
-    private Found run(Indexed group, VShardSet mask, Budget budget) {
+    /// The same search with other statistics.
+    BoxSearch with(BoxStatistics others) {
+        return new BoxSearch(request, columns, text, others, after, new AtomicInteger());
+    }
+
+    private <R> R inRows(Indexed group, VShardSet mask, Budget budget, SearchRequest.Step<R> step) {
         return request.inRows(
                 group,
                 columns.stream().map(Weighted::column).toList(),
                 mask,
                 budget,
-                view -> search(view, mask, budget));
+                view -> {
+                    view.requireReadable(request.table(), mask);
+                    return step.run(view);
+                });
     }
 
-    private Found search(Indexed view, VShardSet mask, Budget budget) throws IOException {
-        view.requireReadable(request.table(), mask);
-        List<FixedBitSet> candidates = new ArrayList<>();
-        for (LeafReaderContext segment : view.reader().leaves()) {
-            candidates.add(view.candidates(segment, request.table(), mask, request.ranges()));
-        }
+    private Found run(Indexed group, VShardSet mask, Budget budget) {
+        return inRows(
+                group,
+                mask,
+                budget,
+                view -> search(view, Candidates.of(view, request, mask), budget));
+    }
+
+    private Scored runFirst(Indexed group, VShardSet mask, Budget budget) {
+        return inRows(
+                group,
+                mask,
+                budget,
+                view -> {
+                    Candidates candidates = Candidates.of(view, request, mask);
+                    BoxStatistics own =
+                            BoxStatistics.of(
+                                    TextStatistics.countEach(
+                                            view,
+                                            candidates,
+                                            columns.stream().map(this::fieldOf).toList(),
+                                            text.terms(),
+                                            budget));
+                    return new Scored(own, with(own).search(view, candidates, budget));
+                });
+    }
+
+    private Found search(Indexed view, Candidates candidates, Budget budget) throws IOException {
+        Predicate<RowValues> filter =
+                candidates.needRows()
+                        ? request.filter().test(request.table().columns())
+                        : _ -> true;
         IndexSearcher searcher = searcherOf(view.reader());
         Weight matches =
                 searcher.createWeight(
-                        searcher.rewrite(queryWithin(candidates)), ScoreMode.COMPLETE, 1);
+                        searcher.rewrite(queryWithin(candidates.segments())),
+                        ScoreMode.COMPLETE,
+                        1);
         BestHits hits = new BestHits(request, budget);
         int total = 0;
         for (LeafReaderContext segment : view.reader().leaves()) {
             budget.check();
             Scorer scorer =
-                    candidates.get(segment.ord).scanIsEmpty() ? null : matches.scorer(segment);
+                    candidates.segments().get(segment.ord).iterator().cost() == 0
+                            ? null
+                            : matches.scorer(segment);
             total +=
                     scorer == null
                             ? 0
-                            : collect(scorer, view.rows(segment, request.table()), hits, budget);
+                            : collect(
+                                    scorer,
+                                    view.rows(segment, request.table()),
+                                    filter,
+                                    hits,
+                                    budget);
         }
         return new Found(hits.finish(), total);
     }
 
     /// Returns how many matches it has counted.
-    private int collect(Scorer scorer, Indexed.Documents row, BestHits hits, Budget budget)
+    private int collect(
+            Scorer scorer,
+            Indexed.Documents row,
+            Predicate<RowValues> filter,
+            BestHits hits,
+            Budget budget)
             throws IOException {
-        Predicate<RowValues> filter = request.filter().test(request.table().columns());
         DocIdSetIterator documents = scorer.iterator();
         int total = 0;
         for (int seen = 1; documents.nextDoc() != DocIdSetIterator.NO_MORE_DOCS; seen++) {
@@ -186,7 +263,7 @@ record BoxSearch(
     }
 
     /// Each phrase must be in some column.
-    private Query queryWithin(List<FixedBitSet> candidates) {
+    private Query queryWithin(List<DocIdSet> candidates) {
         BooleanQuery.Builder all =
                 new BooleanQuery.Builder()
                         .add(new DocumentsQuery(candidates), BooleanClause.Occur.FILTER);

@@ -3,6 +3,7 @@ package dev.quorate.tables.search;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.MalformedBytes;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -14,8 +15,20 @@ import java.util.stream.IntStream;
 /// @param frequencies for each term, the rows that have it in the column where it is commonest. A
 ///   word that is rare only in a minor column must not outrank the weights
 record BoxStatistics(int rows, List<Float> lengths, List<Integer> frequencies) {
-    /// Sums up the results of [TextStatistics#COUNT] for each column.
+    /// The length of a text if no rows were counted.
+    private static final float USUAL_TERMS = 16;
+
+    /// Statistics in which all words weigh the same.
+    static BoxStatistics neutral(int columns, int terms) {
+        return new BoxStatistics(
+                2, Collections.nCopies(columns, USUAL_TERMS), Collections.nCopies(terms, 1));
+    }
+
+    /// Sums up the results of [TextStatistics#countEach].
     static BoxStatistics of(List<List<Long>> counts) {
+        if (counts.stream().allMatch(one -> one.getFirst() == 0)) {
+            return neutral(counts.size(), counts.getFirst().size() - 2);
+        }
         return new BoxStatistics(
                 highest(counts, 0),
                 counts.stream()

@@ -1,24 +1,24 @@
 package dev.quorate.tables.search;
 
+import java.io.IOException;
 import java.util.List;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.search.ConstantScoreScorer;
 import org.apache.lucene.search.ConstantScoreWeight;
+import org.apache.lucene.search.DocIdSet;
 import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.Query;
 import org.apache.lucene.search.QueryVisitor;
 import org.apache.lucene.search.ScoreMode;
 import org.apache.lucene.search.ScorerSupplier;
 import org.apache.lucene.search.Weight;
-import org.apache.lucene.util.BitSetIterator;
-import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
 /// Matches given documents in each segment of one reader.
 final class DocumentsQuery extends Query {
-    private final List<FixedBitSet> segments;
+    private final List<DocIdSet> segments;
 
-    DocumentsQuery(List<FixedBitSet> segments) {
+    DocumentsQuery(List<DocIdSet> segments) {
         this.segments = segments;
     }
 
@@ -26,13 +26,10 @@ final class DocumentsQuery extends Query {
     public Weight createWeight(IndexSearcher searcher, ScoreMode mode, float boost) {
         return new ConstantScoreWeight(this, boost) {
             @Override
-            public ScorerSupplier scorerSupplier(LeafReaderContext segment) {
-                FixedBitSet documents = segments.get(segment.ord);
+            public ScorerSupplier scorerSupplier(LeafReaderContext segment) throws IOException {
                 return new Weight.DefaultScorerSupplier(
                         new ConstantScoreScorer(
-                                score(),
-                                mode,
-                                new BitSetIterator(documents, documents.cardinality())));
+                                score(), mode, segments.get(segment.ord).iterator()));
             }
 
             @Override

@@ -1,8 +1,10 @@
 package dev.quorate.tables.search;
 
+import dev.quorate.internal.query.BoundedOperation;
 import dev.quorate.internal.tables.LuceneFields;
 import dev.quorate.internal.tables.PageToken;
 import dev.quorate.node.Queries;
+import dev.quorate.query.Gathered;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.Page;
@@ -51,17 +53,13 @@ public final class SearchBox {
         this.columns = columns;
     }
 
-    /// Searches a text column, which is best a [Column#foldedText].
+    /// Searches a [Column#foldedText]. The other kinds of text drop or change words, so that their
+    /// beginnings would find nothing.
     ///
     /// @param weight multiplies its scores
     public static SearchBox of(Table table, String column, double weight) {
         return new SearchBox(
-                Selection.of(
-                        table,
-                        column,
-                        Column.Search.FOLDED,
-                        Column.Search.WORDS,
-                        Column.Search.ENGLISH),
+                Selection.of(table, column, Column.Search.FOLDED),
                 List.of(weighted(column, weight)));
     }
 
@@ -70,17 +68,10 @@ public final class SearchBox {
         return new BoxSearch.Weighted(column, (float) weight);
     }
 
-    /// Also searches another column. All must then be of the kind [Column#foldedText].
+    /// Also searches another [Column#foldedText].
     public SearchBox and(String column, double weight) {
         InvalidInput.requireRange("columns of a search", columns.size() + 1, 1, COLUMNS_MAX);
-        for (Column one : List.of(selection.column(), selection.table().column(column))) {
-            if (one.search() != Column.Search.FOLDED) {
-                throw new InvalidInput(
-                        InvalidInput.Problem.WRONG_TYPE,
-                        one.name(),
-                        "to search several columns, declare each with Column.foldedText");
-            }
-        }
+        var _ = Selection.of(selection.table(), column, Column.Search.FOLDED);
         if (names().contains(column)) {
             throw new InvalidInput(
                     InvalidInput.Problem.INVALID_NAME, column, "it is searched already");
@@ -91,7 +82,8 @@ public final class SearchBox {
     }
 
     /// Finds only rows for which a condition holds. Without an index for it, a search reads each
-    /// row that has the words, until it has counted [#TOTAL_MAX] matches.
+    /// row that has the words, until it has counted [#TOTAL_MAX] matches. Scores and tokens depend
+    /// on no row that fails the condition.
     public SearchBox where(Expr condition) {
         return new SearchBox(selection.where(condition), columns);
     }
@@ -120,17 +112,20 @@ public final class SearchBox {
             return new Result(new Page<>(List.of(), ""), 0);
         }
         SearchRequest request = selection.request(count + 1, Bytes.EMPTY, names());
-        BoxStatistics statistics = before == null ? count(queries, text) : before.statistics();
-        BoxSearch.Found found =
-                queries.gather(
-                        BoxSearch.OPERATION,
-                        new BoxSearch(
-                                request,
-                                columns,
-                                text,
-                                statistics,
-                                before == null ? null : before.last(),
-                                new AtomicInteger()));
+        BoxSearch search =
+                new BoxSearch(
+                        request,
+                        columns,
+                        text,
+                        before == null
+                                ? BoxStatistics.neutral(columns.size(), text.terms().size())
+                                : before.statistics(),
+                        before == null ? null : before.last(),
+                        new AtomicInteger());
+        BoxSearch.Scored page =
+                before == null ? firstPage(queries, search) : withGivenStatistics(queries, search);
+        BoxStatistics statistics = page.statistics();
+        BoxSearch.Found found = page.found();
         int total = before == null ? Math.min(TOTAL_MAX, found.total()) : before.total();
         List<Hit> hits =
                 request.received(found.hits()).stream()
@@ -147,6 +142,25 @@ public final class SearchBox {
                 new Page<>(hits, PageToken.encode(identityOf(text), position.finish())), total);
     }
 
+    private BoxSearch.Scored firstPage(Queries queries, BoxSearch search) {
+        return queries.gatherPartial(BoxSearch.FIRST_PAGE, search)
+                        instanceof Gathered.Complete<BoxSearch.Scored> read
+                ? read.value()
+                : withGivenStatistics(queries, search.with(count(queries, search.text())));
+    }
+
+    private static BoxSearch.Scored withGivenStatistics(Queries queries, BoxSearch search) {
+        return new BoxSearch.Scored(
+                search.statistics(), gather(queries, BoxSearch.BOUNDED, search));
+    }
+
+    private static <Q, P> P gather(
+            Queries queries, BoundedOperation<?, Q, P> operation, Q request) {
+        return queries.gatherPartial(operation, request) instanceof Gathered.Complete<P> read
+                ? read.value()
+                : queries.gather(operation.general(), request);
+    }
+
     private List<String> names() {
         return columns.stream().map(BoxSearch.Weighted::column).toList();
     }
@@ -154,8 +168,9 @@ public final class SearchBox {
     private BoxStatistics count(Queries queries, TypedText text) {
         Bytes terms = new BytesWriter().list(text.terms()).finish();
         return BoxStatistics.of(
-                queries.gather(
-                        TextStatistics.COUNT_EACH,
+                gather(
+                        queries,
+                        TextStatistics.BOUNDED,
                         names().stream()
                                 .map(name ->
                                         Selection.of(

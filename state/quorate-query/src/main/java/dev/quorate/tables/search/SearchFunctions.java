@@ -12,7 +12,10 @@ public final class SearchFunctions {
                             Stream.of(
                                     TextStatistics.COUNT,
                                     TextStatistics.COUNT_EACH,
-                                    BoxSearch.OPERATION),
+                                    TextStatistics.BOUNDED,
+                                    BoxSearch.OPERATION,
+                                    BoxSearch.BOUNDED,
+                                    BoxSearch.FIRST_PAGE),
                             Stream.of(Text.SCORE, Vectors.EXACT, Vectors.HNSW, Spatial.FIND)
                                     .flatMap(SearchOperation::functions))
                     .toList();

@@ -19,6 +19,8 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.search.DocIdSetIterator;
+import org.apache.lucene.util.BitSetIterator;
 import org.apache.lucene.util.FixedBitSet;
 
 /// A search, as it travels.
@@ -139,19 +141,27 @@ record SearchRequest(
     FixedBitSet eligible(Indexed view, LeafReaderContext segment, VShardSet mask, Budget budget)
             throws IOException {
         FixedBitSet all = view.candidates(segment, table, mask, ranges());
-        if (filter.equals(Expr.TRUE)) {
-            return all;
-        }
+        return hasFilter() ? passing(view, segment, new BitSetIterator(all, 0), budget) : all;
+    }
+
+    boolean hasFilter() {
+        return !filter.equals(Expr.TRUE);
+    }
+
+    /// Those of some documents whose rows pass the filter.
+    FixedBitSet passing(
+            Indexed view, LeafReaderContext segment, DocIdSetIterator documents, Budget budget)
+            throws IOException {
         Predicate<RowValues> passes = filter.test(table.columns());
         Indexed.Documents row = view.rows(segment, table);
-        FixedBitSet passing = new FixedBitSet(all.length());
-        for (int document = 0; document < all.length(); document++) {
-            if (document % BestHits.ROWS_PER_CHECK == 0) {
+        FixedBitSet passing = new FixedBitSet(segment.reader().maxDoc());
+        for (int seen = 0; documents.nextDoc() != DocIdSetIterator.NO_MORE_DOCS; seen++) {
+            if (seen % BestHits.ROWS_PER_CHECK == 0) {
                 budget.check();
             }
-            row.moveTo(document);
-            if (all.get(document) && passes.test(row)) {
-                passing.set(document);
+            row.moveTo(documents.docID());
+            if (passes.test(row)) {
+                passing.set(documents.docID());
             }
         }
         return passing;

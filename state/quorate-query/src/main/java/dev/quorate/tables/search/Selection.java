@@ -28,7 +28,8 @@ record Selection(Table table, Column column, Expr filter, List<String> fetched) 
     private static String factoryOf(Column.Search search) {
         return switch (search) {
             case NONE -> "Column.of";
-            case WORDS, ENGLISH, FOLDED -> "Column.text, Column.englishText or Column.foldedText";
+            case FOLDED -> "Column.foldedText";
+            case WORDS, ENGLISH -> "Column.text, Column.englishText or Column.foldedText";
             case EUCLIDEAN, COSINE, DOT_PRODUCT -> "Column.vector";
             case BOXES -> "Column.shape";
         };

@@ -45,7 +45,8 @@ public final class Text {
                         Column.Search.FOLDED));
     }
 
-    /// Returns only rows for which a condition holds; the statistics still cover all rows.
+    /// Returns only rows for which a condition holds. The statistics count only these rows, so a
+    /// search reads all that its indexes cannot exclude.
     public Text where(Expr condition) {
         return new Text(selection.where(condition));
     }

@@ -167,7 +167,12 @@ public final class Vectors {
                                         request.field(),
                                         target,
                                         candidates,
-                                        isAll ? null : new DocumentsQuery(eligible)),
+                                        isAll
+                                                ? null
+                                                : new DocumentsQuery(
+                                                        eligible.stream()
+                                                                .map(Candidates::setOf)
+                                                                .toList())),
                                 candidates)
                         .scoreDocs;
         boolean isRanked =

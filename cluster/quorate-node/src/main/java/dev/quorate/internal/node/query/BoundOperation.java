@@ -1,6 +1,7 @@
 package dev.quorate.internal.node.query;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.internal.query.BoundedOperation;
 import dev.quorate.internal.query.Precondition;
 import dev.quorate.internal.views.GroupState;
 import dev.quorate.query.Budget;
@@ -37,6 +38,10 @@ final class BoundOperation<V, Q, P> {
 
     boolean isPrecondition() {
         return operation instanceof Precondition;
+    }
+
+    boolean isBounded() {
+        return operation instanceof BoundedOperation;
     }
 
     boolean needsMachine() {

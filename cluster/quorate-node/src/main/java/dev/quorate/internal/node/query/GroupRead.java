@@ -3,9 +3,11 @@ package dev.quorate.internal.node.query;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
+import dev.quorate.internal.boundary.CallDetached;
 import dev.quorate.internal.gather.QueryRequest;
 import dev.quorate.internal.machine.DelayedView;
 import dev.quorate.internal.machine.GoneBack;
+import dev.quorate.internal.query.BoundedOperation;
 import dev.quorate.internal.read.ViewRequest;
 import dev.quorate.internal.views.GroupState;
 import dev.quorate.internal.views.SharedView;
@@ -30,6 +32,7 @@ final class GroupRead implements ViewBorrower {
     private final long snapshot;
     private final @Nullable BoundOperation<?, ?, ?> operation;
     private final Runnable onRevoke;
+    private volatile boolean hasRun;
     private long ticket;
     private @Nullable CompletableFuture<Outcome> asked;
 
@@ -120,7 +123,15 @@ final class GroupRead implements ViewBorrower {
         Runnable result;
         try {
             task.budget.check();
-            result = operation.run(needsMachine() ? state : state.machine(), readable, task.budget);
+            result =
+                    operation.isBounded()
+                            ? runBounded(operation, state, readable)
+                            : operation.run(
+                                    needsMachine() ? state : state.machine(),
+                                    readable,
+                                    task.budget);
+        } catch (CallDetached detached) {
+            throw detached;
         } catch (Throwable failure) {
             Outcome.Rejected cause =
                     failure instanceof GoneBack
@@ -135,6 +146,19 @@ final class GroupRead implements ViewBorrower {
             laneResult = result;
             mask = readable;
         }
+    }
+
+    /// A read is repeated after it was detached, and would be as slow again.
+    private Runnable runBounded(
+            BoundOperation<?, ?, ?> bounded, GroupState state, VShardSet readable) {
+        if (hasRun) {
+            throw BoundedOperation.exceeded();
+        }
+        hasRun = true;
+        LaneBudget budget = new LaneBudget(task.budget.bytesMax(), task.budget.traceContext());
+        Runnable result = bounded.run(state, readable, budget);
+        budget.scans.forEach(task.budget::report);
+        return result;
     }
 
     synchronized VShardSet mask() {
@@ -174,6 +198,11 @@ final class GroupRead implements ViewBorrower {
 
     /// Adds this group to the result of an operation. Called on a query thread.
     void addTo(BoundOperation<?, ?, ?> bound, Budget budget) {
+        addTo(bound, mask(), budget);
+    }
+
+    /// Adds a part of the mask; only a view can be divided.
+    void addTo(BoundOperation<?, ?, ?> bound, VShardSet some, Budget budget) {
         SharedView lent = view();
         if (lent == null) {
             Runnable result;
@@ -185,7 +214,7 @@ final class GroupRead implements ViewBorrower {
         }
         enter(lent);
         try {
-            bound.run(lent.view(), mask(), budget).run();
+            bound.run(lent.view(), some, budget).run();
         } finally {
             lent.exit();
         }

@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /// The queries of one node: those that it coordinates, and its work for any coordinator.
 /// Thread-safe.
@@ -39,7 +40,15 @@ public final class QueryHost {
     final QueryCalls calls;
     final HedgePolicy hedges = new HedgePolicy();
     final CompactReaders readers = new CompactReaders();
+    final DirectReads directReads = new DirectReads(this);
     final AtomicLong openViews = new AtomicLong();
+
+    /// The group that has all vShards, as of a view.
+    volatile BoundedGather.@Nullable OnlyGroup onlyGroup;
+
+    /// From when on bounded queries ask this node's own replicas; see [DirectRead].
+    volatile long directFromNanos;
+
     private final ViewTracker tracker;
     private final MetadataPort metadata;
     private final QueryWorker worker;
@@ -71,6 +80,7 @@ public final class QueryHost {
         this.metadata = metadata;
         lastId = new AtomicLong(gateway.scheduler().randomId() >>> 1);
         resources = new QueryResources(ports.limits(), ports.files());
+        directFromNanos = gateway.scheduler().nanos();
         worker = new QueryWorker(this);
         calls =
                 new QueryCalls(

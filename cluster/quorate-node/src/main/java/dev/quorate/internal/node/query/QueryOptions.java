@@ -3,6 +3,7 @@ package dev.quorate.internal.node.query;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.internal.gather.QueryRequest;
 import dev.quorate.query.Receipt;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardSet;
 import java.time.Duration;
@@ -32,17 +33,28 @@ public final class QueryOptions {
     public List<Receipt> notBefore = List.of();
     public Consistency consistency = Consistency.EACH_VSHARD;
     public List<String> tables = List.of();
+    public Bytes condition = Bytes.EMPTY;
     public QueryRequest.@Nullable Named prefetched;
     public QueryRequest.@Nullable Named precondition;
     public @Nullable AtSnapshot snapshot;
     public long memoryBytes = Long.MAX_VALUE;
     public boolean hedges = true;
     public boolean divides = true;
+    public boolean dividesViews;
     public String traceContext = "";
     public Consumer<Receipt> receipts = _ -> {};
 
     /// The defaults.
     public QueryOptions() {}
+
+    /// The log time that the states of some vShards must have reached.
+    long notBeforeMicros(VShardSet some) {
+        long micros = 0;
+        for (Receipt receipt : notBefore) {
+            micros = Math.max(micros, receipt.stampMicrosOf(some));
+        }
+        return micros;
+    }
 
     /// A changed copy.
     public QueryOptions with(Consumer<QueryOptions> change) {
@@ -59,6 +71,8 @@ public final class QueryOptions {
         copy.memoryBytes = memoryBytes;
         copy.hedges = hedges;
         copy.divides = divides;
+        copy.dividesViews = dividesViews;
+        copy.condition = condition;
         copy.traceContext = traceContext;
         copy.receipts = receipts;
         change.accept(copy);

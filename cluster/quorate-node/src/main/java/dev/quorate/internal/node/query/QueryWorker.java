@@ -90,13 +90,16 @@ final class QueryWorker {
                         null,
                         budget -> run(operation, caller, named.request(), budget));
             }
-            case QueryRequest.OnViews(long id, QueryRequest.Named named) -> {
+            case QueryRequest.OnViews(long id, QueryRequest.Named named, boolean divides) -> {
                 ViewsTask views = held(id, ViewsTask.class);
                 QueryFunction<?, ?> function = host.find(named);
                 if (function instanceof ScanOperation<?, ?, ?> scan) {
                     yield new ScanTask<>(host, execution, request, views, scan, named.request());
                 }
                 BoundOperation<?, ?, ?> operation = bind(function, named);
+                if (divides) {
+                    yield new DividedTask(host, execution, request, views, operation);
+                }
                 yield new SingleTask(
                         host,
                         execution,

@@ -5,6 +5,7 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.internal.gather.QueryReply;
 import dev.quorate.internal.gather.QueryRequest;
 import dev.quorate.internal.gather.WorkBudget;
+import dev.quorate.internal.types.ClusterFeature;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.query.QueryFunction;
 import dev.quorate.query.Receipt;
@@ -16,11 +17,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +96,11 @@ public final class RunningQuery implements AutoCloseable {
     /// The memory limit on this node.
     public long memoryBytes() {
         return budget.bytesMax();
+    }
+
+    /// Whether the gathers of its job divide their views among threads.
+    public boolean dividesViews() {
+        return options.dividesViews && ClusterFeature.SMALL_QUERIES.isIn(host.metadata().version());
     }
 
     /// Encodes a request.
@@ -264,8 +272,7 @@ public final class RunningQuery implements AutoCloseable {
                                     .plus(GRACE.multipliedBy(3)));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            throw QueryFailure.permanent(
-                    Outcome.Code.REFUSED, "the caller's thread was interrupted");
+            throw interrupted();
         } catch (TimeoutException _) {
             throw QueryFailure.temporary(
                     Outcome.Code.TIMEOUT, "the query has not ended after its deadline");
@@ -300,5 +307,18 @@ public final class RunningQuery implements AutoCloseable {
     @Override
     public void close() {
         cancel(QueryFailure.permanent(Outcome.Code.INVALID, "the query is closed"));
+    }
+
+    /// Combines the results in some answers; empty if there are none.
+    public static <P> Optional<P> combine(
+            List<Answer> answers, QueryFunction<?, P> function, BinaryOperator<P> combiner) {
+        return answers.stream()
+                .map(answer ->
+                        function.results().decode(((QueryReply.Result) answer.reply()).value()))
+                .reduce(combiner);
+    }
+
+    static QueryFailure interrupted() {
+        return QueryFailure.permanent(Outcome.Code.REFUSED, "the caller's thread was interrupted");
     }
 }

@@ -196,13 +196,7 @@ final class Scatter implements Gathering.Routes {
                 .forEach((group, vshards) ->
                         parts.add(
                                 new QueryRequest.GroupPart(
-                                        group,
-                                        vshards,
-                                        query.options.notBefore.stream()
-                                                .mapToLong(
-                                                        receipt -> receipt.stampMicrosOf(vshards))
-                                                .max()
-                                                .orElse(0))));
+                                        group, vshards, query.options.notBeforeMicros(vshards))));
         var work = new QueryRequest.Read(parts, level(), snapshotViews(), operation, keepsViews);
         calls.put(
                 ask.request(),

@@ -6,7 +6,9 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.internal.gather.CutValidation;
 import dev.quorate.internal.gather.CutValidation.NextStep;
 import dev.quorate.internal.gather.QueryReply;
+import dev.quorate.internal.gather.QueryRequest;
 import dev.quorate.internal.read.ViewRequest;
+import dev.quorate.internal.types.ClusterFeature;
 import dev.quorate.query.Formats;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.query.Receipt;
@@ -16,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Opens the views of a job at one moment without log entries, by executing the steps of a
@@ -63,7 +66,10 @@ public final class ValidatedOpen {
             if (!opened.missing().isEmpty() && untilNanos - query.deadlineNanos >= 0) {
                 return opened;
             }
-            NextStep next = opened.missing().isEmpty() ? validate(opened) : NextStep.LOCK;
+            NextStep next =
+                    opened.missing().isEmpty()
+                            ? validate(opened, reply -> SETTLED_GROUPS.decode(reply.value()))
+                            : NextStep.LOCK;
             if (next == NextStep.READ) {
                 return opened;
             }
@@ -74,12 +80,35 @@ public final class ValidatedOpen {
         }
     }
 
-    private NextStep validate(RunningQuery.Scattered opened) {
+    /// Repeats a bounded operation until the states that it has read form a cut; null if the caller
+    /// must open views instead.
+    RunningQuery.@Nullable Scattered gather(QueryRequest.Named operation) {
+        while (true) {
+            RunningQuery.Scattered read = query.await(query.scatter(operation));
+            NextStep next =
+                    read.missing().isEmpty()
+                            ? validate(read, ValidatedOpen::settledIn)
+                            : NextStep.LOCK;
+            if (next != NextStep.REOPEN) {
+                return next == NextStep.READ ? read : null;
+            }
+        }
+    }
+
+    /// The reply to a gather only counts its settled groups.
+    private static List<Long> settledIn(QueryReply.Result reply) {
+        return reply.bytes() == reply.served().size()
+                ? reply.served().stream().map(part -> part.group().value()).toList()
+                : List.of();
+    }
+
+    private NextStep validate(
+            RunningQuery.Scattered opened, Function<QueryReply.Result, List<Long>> settledIn) {
         List<Receipt.Part> parts = new ArrayList<>();
         List<CutValidation.OpenedView> views = new ArrayList<>();
         for (RunningQuery.Answer answer : opened.answers()) {
             QueryReply.Result reply = (QueryReply.Result) answer.reply();
-            List<Long> settled = SETTLED_GROUPS.decode(reply.value());
+            List<Long> settled = settledIn.apply(reply);
             for (Receipt.Part part : reply.served()) {
                 parts.add(part);
                 views.add(
@@ -123,7 +152,13 @@ public final class ValidatedOpen {
         long leftNanos = query.deadlineNanos - query.host.scheduler().nanos();
         return query.host.gateway.ask(
                 part.group(),
-                new ViewRequest.LastChange(part.vshards(), query.options.tables),
+                ClusterFeature.SMALL_QUERIES.isIn(query.host.metadata().version())
+                        ? new ViewRequest.LastChange(
+                                part.vshards(),
+                                query.options.tables,
+                                query.options.condition,
+                                part.at().index())
+                        : new ViewRequest.LastChange(part.vshards(), query.options.tables),
                 ReadLevel.LINEARIZABLE,
                 Duration.ofNanos(Math.clamp(leftNanos / 2, 1, CONFIRM_NANOS_MAX)),
                 Reach.FORWARD);

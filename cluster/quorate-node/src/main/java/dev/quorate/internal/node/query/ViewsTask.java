@@ -105,6 +105,9 @@ final class ViewsTask extends QueryTask {
     }
 
     private void serve(GroupRead one, Outcome.Applied applied) {
+        if (applied.result().equals(ViewRequest.Lend.SETTLED)) {
+            settled.add(one.part.group().value());
+        }
         if (operation == null || read.keepsViews()) {
             if (one.view() == null) {
                 fail(
@@ -116,9 +119,6 @@ final class ViewsTask extends QueryTask {
                 return;
             }
             kept.add(one);
-            if (applied.result().equals(ViewRequest.Lend.SETTLED)) {
-                settled.add(one.part.group().value());
-            }
             served(one, applied);
             return;
         }
@@ -158,7 +158,7 @@ final class ViewsTask extends QueryTask {
                         Bytes result = gather(operation, budget);
                         return new QueryReply.Result(
                                 operation.isPrecondition() ? settledGroups() : result,
-                                0,
+                                settled.size(),
                                 served,
                                 refused);
                     }));
@@ -188,6 +188,11 @@ final class ViewsTask extends QueryTask {
             throw QueryFailure.lost("round " + number + " of the job has run already");
         }
         lastRound = number;
+    }
+
+    /// The views that it keeps, once its reply is sent.
+    List<GroupRead> kept() {
+        return kept;
     }
 
     // ---- on query threads ----

@@ -54,16 +54,35 @@ final class ComputingThreads {
 
         @Override
         public void run() {
+            for (Run next = this; next != null; ) {
+                next = next.runAndPass();
+                var _ = Thread.interrupted();
+            }
+        }
+
+        /// Returns a task that gets its place and its thread; null for none.
+        private @Nullable Run runAndPass() {
             hasBegun = true;
             firstCpuNanos = cpuClock.applyAsLong(Thread.currentThread());
             thread = Thread.currentThread();
             CURRENT.set(this);
             try {
                 task.run();
+            } catch (RuntimeException | Error failure) {
+                startAfter(() -> counted.remove(this));
+                throw failure;
             } finally {
                 CURRENT.remove();
-                startAfter(() -> counted.remove(this));
             }
+            Run successor = null;
+            for (Run next : admitAfter(() -> counted.remove(this))) {
+                if (successor == null && !next.hasBegun && !Thread.currentThread().isVirtual()) {
+                    successor = next;
+                } else {
+                    next.admit();
+                }
+            }
+            return successor;
         }
 
         boolean computes() {
@@ -94,6 +113,14 @@ final class ComputingThreads {
 
     void execute(long caller, Runnable task) {
         startAfter(() -> waiting.add(caller, new Run(caller, task)));
+    }
+
+    /// The calling thread begins to wait for the cluster, so another task may compute.
+    void pause() {
+        Run own = CURRENT.get();
+        if (own != null) {
+            startAfter(() -> counted.remove(own));
+        }
     }
 
     /// The calling thread has waited for the cluster. If it runs a task that has lost its place

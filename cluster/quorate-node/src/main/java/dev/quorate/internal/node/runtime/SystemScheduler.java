@@ -52,6 +52,12 @@ public enum SystemScheduler implements Scheduler {
         Callbacks.PREEMPTIBLE.execute(caller, operation);
     }
 
+    private static void pauseFor(CompletableFuture<?> future) {
+        if (!future.isDone()) {
+            Callbacks.PREEMPTIBLE.pause();
+        }
+    }
+
     static long cpuNanosOf(Thread thread) {
         return thread.isVirtual() || !Threads.BEAN.isThreadCpuTimeSupported()
                 ? 0
@@ -67,6 +73,7 @@ public enum SystemScheduler implements Scheduler {
     @Override
     public <T> T get(CompletableFuture<T> future, Duration limit)
             throws InterruptedException, ExecutionException, TimeoutException {
+        pauseFor(future);
         try {
             return future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
         } finally {
@@ -76,6 +83,7 @@ public enum SystemScheduler implements Scheduler {
 
     @Override
     public <T> T join(CompletableFuture<T> future) {
+        pauseFor(future);
         try {
             return future.join();
         } finally {

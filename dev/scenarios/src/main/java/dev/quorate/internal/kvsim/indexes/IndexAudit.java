@@ -100,6 +100,57 @@ final class IndexAudit {
         }
     }
 
+    /// Compares what a bounded query reads on the lane of any replica with a scan (rules P2 to P4).
+    void compareOnLane() {
+        NodeId node = program.random.pick(nodes());
+        List<EntityMachine> machines =
+                program.nodes().contains(node) ? machinesOf(node) : List.of();
+        if (machines.isEmpty()) {
+            return;
+        }
+        EntityMachine machine = program.random.pick(machines);
+        String word = program.random.pick(IndexedItems.WORDS);
+        List<List<String>> found;
+        try {
+            found = machine.readOnLane(view -> readBounded(view, word)).orElse(null);
+        } catch (QueryFailure _) {
+            program.count("queries that leave the lane");
+            return;
+        }
+        if (found != null) {
+            try (FrozenEntities view = machine.view()) {
+                List<Tuple> rows =
+                        rowsOf(((Scannable) view).scan(TABLE, vshards, new UnlimitedBudget()));
+                require(node, textsOf(rows, word), found.getFirst());
+                require(
+                        node,
+                        keysOf(rows, row -> String.valueOf(row.get(3)).contains(word)),
+                        found.getLast());
+            }
+            program.count("queries on a lane");
+        }
+    }
+
+    private List<List<String>> readBounded(Object view, String word) {
+        try {
+            Indexed texts =
+                    ((Indexed) view).forSearch(TABLE, NOTES, vshards, new UnlimitedBudget());
+            return List.of(
+                    textsOf(lookUp((Scannable) view, 1, word, word), word), search(texts, word));
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    /// All values of the rows with a colour.
+    private static List<String> textsOf(List<Tuple> rows, String colour) {
+        return rows.stream()
+                .filter(row -> colour.equals(row.get(1)))
+                .map(Tuple::toString)
+                .sorted()
+                .toList();
+    }
+
     /// Compares all replicas of a node, for each word.
     void compareNow(NodeId node) {
         for (EntityMachine machine : machinesOf(node)) {

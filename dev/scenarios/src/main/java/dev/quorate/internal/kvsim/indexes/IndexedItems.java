@@ -24,11 +24,13 @@ import dev.quorate.node.RejectedException;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.Row;
+import dev.quorate.tables.Table;
 import dev.quorate.tables.relation.Expr;
 import dev.quorate.tables.relation.Relation;
 import dev.quorate.tables.search.Hit;
 import dev.quorate.tables.search.Text;
 import dev.quorate.types.NodeId;
+import dev.quorate.types.VShardSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +77,8 @@ public final class IndexedItems {
 
     record Tag(long number, boolean clears) implements Write<Boolean> {}
 
+    record Add(long amount) implements Write<Boolean> {}
+
     record Delete() implements Write<Boolean> {}
 
     record Show() implements Read<Shown> {}
@@ -99,6 +103,18 @@ public final class IndexedItems {
                                     item.clear(TAGS);
                                 }
                                 item.put(TAGS, tag.number(), 1L);
+                                return true;
+                            })
+                    .onWrite(
+                            Add.class,
+                            (item, add) -> {
+                                long balance =
+                                        (item.exists() ? item.get().price() : 0) + add.amount();
+                                item.set(
+                                        new Item(
+                                                balance == 0 ? "settled" : SummedItems.OPEN,
+                                                balance,
+                                                "none"));
                                 return true;
                             })
                     .onWrite(
@@ -131,6 +147,7 @@ public final class IndexedItems {
     private final SimIndexFiles files;
     private final IndexAudit audit;
     private final PagedItems pages;
+    private final SummedItems sums;
     private final Prng random;
     private final Set<NodeId> withOtherCode = new TreeSet<>();
     private boolean startsOtherCode;
@@ -143,6 +160,7 @@ public final class IndexedItems {
         files = new SimIndexFiles(program);
         audit = new IndexAudit(program, files);
         pages = new PagedItems(program);
+        sums = new SummedItems(program);
     }
 
     private static Entities indexing(String... columns) {
@@ -188,13 +206,16 @@ public final class IndexedItems {
             EntityScenario.Moments archive = new EntityScenario.Moments(program);
             archive.record(this::next);
             check();
-            program.run(client -> KEYS.forEach(key -> client.ask(ITEM, key, new Delete())));
+            program.run(client ->
+                    Stream.concat(KEYS.stream(), SummedItems.ACCOUNTS.stream())
+                            .forEach(key -> client.ask(ITEM, key, new Delete())));
             EntityScenario.awaitEmpty(program);
             SimArchive.restore(program, archive.any(random));
             program.count("restores");
         } else {
             program.load(this::next);
             program.repeat(Duration.ofMillis(30), audit::compareLater);
+            program.repeat(Duration.ofMillis(20), audit::compareOnLane);
             if (rollsOut) {
                 program.rollOut();
             } else {
@@ -218,6 +239,7 @@ public final class IndexedItems {
                         .with(TAGS)
                         .retire("Replace")
                         .retire("Tag")
+                        .retire("Add")
                         .retire("Delete")
                         .retire("Show");
         Entities other =
@@ -286,7 +308,7 @@ public final class IndexedItems {
         String key = random.pick(KEYS);
         String other = random.pick(KEYS);
         Replace replace = new Replace(anyItem());
-        switch (random.nextInt(14)) {
+        switch (random.nextInt(19)) {
             case 0 -> client.ask(ITEM, key, new Delete());
             case 1 -> client.ask(ITEM, key, new Tag(random.nextInt(5), random.chance(0.3)));
             case 2, 3 ->
@@ -301,6 +323,8 @@ public final class IndexedItems {
                             lastPrice);
             case 6 -> pages.readOwnPages(client, "own" + ++lastPrice);
             case 7 -> pages.streamUnchangedColumns(isRollout);
+            case 8, 9, 10 -> sums.transfer(client);
+            case 11, 12 -> sums.requireBalanced();
             default -> client.ask(ITEM, key, replace);
         }
     }
@@ -339,10 +363,19 @@ public final class IndexedItems {
                                                 .stream()
                                                 .map(Hit::key)
                                                 .toList()
-                                        : keysWhere(column("price").eq(price), queriesOf(node))),
+                                        : keysWhere(
+                                                column("price").eq(price),
+                                                nearOrAll(key, queriesOf(node)))),
                 "after its write");
         client.ask(ITEM, key, new Delete());
         program.count("own writes");
+    }
+
+    /// With one vShard, a node that has its replica reads it directly (rule P6).
+    private Queries nearOrAll(String key, Queries queries) {
+        return random.nextBoolean()
+                ? queries.over(VShardSet.of(List.of(Table.vshardOf(key))))
+                : queries;
     }
 
     private static List<String> keysWhere(Expr condition, Queries queries) {
@@ -456,6 +489,28 @@ public final class IndexedItems {
                     throw program.cluster.unsafe("no lookup uses an index that is ready");
                 }
             }
+            compareAtRest();
         });
+    }
+
+    /// Without a snapshot, these queries run on the lanes (rule P3).
+    private void compareAtRest() {
+        SortedMap<String, Shown> model =
+                query(
+                        program,
+                        node -> node.transactions().snapshot(moment -> modelAt(node, moment)));
+        for (int i = 0; i < 4; i++) {
+            var _ =
+                    query(
+                            program,
+                            node -> {
+                                pages.compare(
+                                        queriesOf(node),
+                                        model,
+                                        random.pick(WORDS),
+                                        random.nextInt(10));
+                                return true;
+                            });
+        }
     }
 }

@@ -14,6 +14,7 @@ import dev.quorate.node.Queries;
 import dev.quorate.node.RejectedException;
 import dev.quorate.tables.Page;
 import dev.quorate.tables.Row;
+import dev.quorate.tables.relation.Aggregate;
 import dev.quorate.tables.relation.Relation;
 import dev.quorate.tables.search.Hit;
 import dev.quorate.tables.search.SearchBox;
@@ -22,8 +23,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -35,6 +38,7 @@ final class PagedItems {
     private static final int PAGES_MAX = 100;
 
     private final SimEntities program;
+    private List<Double> ownScores = List.of();
 
     PagedItems(SimEntities program) {
         this.program = program;
@@ -49,7 +53,7 @@ final class PagedItems {
         Function<Relation, List<String>> read =
                 relation -> allPages(token -> relation.page(moment, rows, token).map(Row::key));
         String tag = program.random.pick(CrossSlotMix.TAGS);
-        switch (program.random.nextInt(6)) {
+        switch (program.random.nextInt(7)) {
             case 0 ->
                     require(
                             keys.apply(item -> word.equals(item.colour()))
@@ -87,6 +91,26 @@ final class PagedItems {
                             read.apply(
                                     ALL.where(
                                             column("words").containsAny(List.of("red", "blue")))));
+            case 5 ->
+                    require(
+                            keys
+                                    .apply(item -> word.equals(item.colour()))
+                                    .collect(
+                                            Collectors.groupingBy(
+                                                    key -> itemOf(model, key).price(),
+                                                    TreeMap::new,
+                                                    Collectors.counting()))
+                                    .entrySet()
+                                    .stream()
+                                    .map(Object::toString),
+                            ALL
+                                    .where(column("colour").eq(word))
+                                    .groupBy(List.of("price"), Aggregate.count())
+                                    .orderBy(ascending("price"))
+                                    .list(moment)
+                                    .stream()
+                                    .map(row -> row.get("price") + "=" + row.get("count"))
+                                    .toList());
             default -> {
                 SearchBox box = BOX.where(column("price").le(least));
                 Predicate<Item> matches =
@@ -123,6 +147,7 @@ final class PagedItems {
         keys.forEach(key ->
                 client.ask(
                         IndexedItems.ITEM, key, new IndexedItems.Replace(new Item(word, 0, "a"))));
+        requireOwnScore(word);
         boolean searches = program.random.nextBoolean();
         Relation own = ALL.where(column("colour").eq(word)).orderBy(descending("price"));
         List<String> found =
@@ -155,6 +180,27 @@ final class PagedItems {
         require(keys.stream(), found);
         keys.forEach(key -> client.ask(IndexedItems.ITEM, key, new IndexedItems.Delete()));
         program.count("own pages");
+    }
+
+    /// Rule P5: the rows of each client are alike, and no others count.
+    private void requireOwnScore(String word) {
+        List<Double> scores =
+                IndexedItems.query(
+                        program,
+                        node ->
+                                BOX.where(column("colour").eq(word))
+                                        .search(IndexedItems.queriesOf(node), "a", 5, null)
+                                        .page()
+                                        .map(Hit::score)
+                                        .items());
+        ownScores = ownScores.isEmpty() ? scores : ownScores;
+        if (scores.size() != 3 || !scores.equals(ownScores)) {
+            throw program.cluster.unsafe(
+                    "a search within a filter has the scores "
+                            + scores
+                            + " instead of "
+                            + ownScores);
+        }
     }
 
     /// It returns the new columns, and names none of them.

@@ -25,7 +25,7 @@ import org.apache.lucene.store.IndexInput;
 import org.apache.lucene.store.IndexOutput;
 
 /// The index files of all simulated nodes. A crash keeps the last commit, perhaps damaged.
-final class SimIndexFiles {
+public final class SimIndexFiles {
     private static final long MILLISECOND = 1_000_000;
 
     /// Whether files are damaged or lost, writes fail, and threads stall.
@@ -49,19 +49,28 @@ final class SimIndexFiles {
     private final Map<NodeId, Map<GroupId, Directory>> disks = new TreeMap<>();
 
     SimIndexFiles(SimEntities program) {
+        this(program, anyPace(program.random));
+    }
+
+    /// For a given pace.
+    public SimIndexFiles(SimEntities program, IndexEnvironment.Pace pace) {
         this.program = program;
+        this.pace = pace;
         random = program.random;
-        pace =
-                new IndexEnvironment.Pace(
-                        random.pick(List.of(2, 8, 1_000)),
-                        random.pick(List.of(1, 4, 100)),
-                        random.pick(List.of(40, 300)) * MILLISECOND,
-                        random.pick(List.of(50, 400)) * MILLISECOND,
-                        random.pick(List.of(6, 1_000, 1_000)));
+    }
+
+    private static IndexEnvironment.Pace anyPace(Prng random) {
+        return new IndexEnvironment.Pace(
+                random.pick(List.of(2, 8, 1_000)),
+                random.pick(List.of(1, 4, 100)),
+                random.pick(List.of(40, 300)) * MILLISECOND,
+                random.pick(List.of(50, 400)) * MILLISECOND,
+                random.pick(List.of(6, 1_000, 1_000)),
+                random.pick(List.of(200, 4_096, 4_096)));
     }
 
     /// The environment of a process that starts.
-    IndexEnvironment of(StoreProcess process) {
+    public IndexEnvironment of(StoreProcess process) {
         Map<GroupId, Directory> disk = disks.computeIfAbsent(process.id, _ -> new TreeMap<>());
         disk.replaceAll((_, files) -> afterCrash(process.id, files));
         boolean isOther = hasOtherHelper;

@@ -16,10 +16,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares the costs of calls with `budgets.txt`, which explains them. `-Dbudgets.rewrite=true`
 /// lowers budgets to a tenth above the present costs, and adds those of new calls.
+@Tag("full")
+@Tag("always")
 class CostBudgetTest {
     private static final Path BUDGETS = Path.of("src/test/resources/budgets.txt");
     private static final double MARGIN = 1.1;
@@ -89,6 +92,7 @@ class CostBudgetTest {
     private static Map<String, Costs> measure(int seed) {
         Map<String, Costs> costs = measure(seed, cluster -> new EntityCalls(cluster).measure());
         costs.putAll(measure(seed, cluster -> new EntityCalls(cluster).measureWithOneGroup()));
+        costs.putAll(measure(seed, cluster -> new QueryCosts(cluster).measure()));
         costs.putAll(measure(seed, cluster -> new StoreCalls(cluster).measure()));
         return costs;
     }

@@ -1,5 +1,6 @@
 package dev.quorate.internal.rows.engine;
 
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
@@ -8,12 +9,15 @@ import org.rocksdb.RocksDB;
 final class Tombstones {
     private final RocksDB db;
     private final Engine.Visitor visitor;
+    private final @Nullable PerfContext ofThread;
     private long reported;
 
     Tombstones(RocksDB db, Engine.Visitor visitor) {
         this.db = db;
         this.visitor = visitor;
         db.setPerfLevel(PerfLevel.ENABLE_COUNT);
+        // it owns no native object
+        ofThread = Thread.currentThread().isVirtual() ? null : db.getPerfContext();
         reported = count();
     }
 
@@ -28,6 +32,9 @@ final class Tombstones {
 
     /// The counter belongs to the native thread, which a virtual thread may leave between calls.
     private long count() {
+        if (ofThread != null) {
+            return ofThread.getInternalDeleteSkippedCount();
+        }
         try (PerfContext counters = db.getPerfContext()) {
             return counters.getInternalDeleteSkippedCount();
         }

@@ -10,7 +10,6 @@ import dev.quorate.types.GroupId;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -122,17 +121,16 @@ public final class KeyMarks {
         ids = Map.copyOf(known);
     }
 
-    /// Removes the marks of a group, if it has any.
+    /// Removes the marks of a group and the rows of its indexes, if it has any.
     public static void remove(Engine engine, GroupId group) {
-        if (engine.get(Rows.marks(group, RANGE)) != null) {
+        if (engine.get(Rows.marks(group, RANGE)) != null
+                || engine.get(Rows.indexes(group)) != null) {
             engine.removeRange(Rows.marks(group, IDS), Rows.generations(group));
         }
     }
 
-    void changed(EntityName name, EntityHead old, EntityHead now) {
-        if (ids.containsKey(name.type())
-                && (old.isAbsent() != now.isAbsent()
-                        || !Objects.equals(old.value(), now.value()))) {
+    void changed(EntityName name) {
+        if (ids.containsKey(name.type())) {
             Bytes encoded = name.encode();
             if (open.add(encoded)) {
                 openBytes += encoded.length();
@@ -222,6 +220,16 @@ public final class KeyMarks {
     /// The marks of a view that is opened now, between two writes.
     public Frozen freeze() {
         closeRow();
+        return present();
+    }
+
+    /// The marks without those of the open row, whose number is [Frozen#next].
+    public Frozen present() {
         return new Frozen(group, ids, first, next);
+    }
+
+    /// The number of the row that gets the next mark.
+    public long openRow() {
+        return next;
     }
 }

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -619,8 +620,14 @@ public final class Keyspace {
     }
 
     void changed(EntityName name, EntityHead old, EntityHead next) {
+        if (old.isAbsent() == next.isAbsent() && Objects.equals(old.value(), next.value())) {
+            return;
+        }
         if (marks != null) {
-            marks.changed(name, old, next);
+            marks.changed(name);
+        }
+        for (RowObserver observer : observers) {
+            observer.replacing(name, old, next);
         }
     }
 

@@ -9,4 +9,7 @@ public interface RowObserver {
     ///
     /// @param value empty if it was removed
     void changed(Bytes row, Optional<Bytes> value);
+
+    /// An entity gets another value, or is created or removed. Its write follows, and may fail.
+    default void replacing(EntityName name, EntityHead old, EntityHead next) {}
 }

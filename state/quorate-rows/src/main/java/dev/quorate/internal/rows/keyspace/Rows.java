@@ -15,6 +15,7 @@ import java.util.List;
 /// ```text
 /// group:8  0                                               head:       version:1 generation:8
 /// group:8  0  number:8                                     marks:      see KeyMarks
+/// group:8  0  255  name                                    indexes:    see TermLayout
 /// group:8  1  generation:8  0                              status:     version:1 index:8 stamp:8
 ///                                                                      keys:8
 /// group:8  1  generation:8  0  1                           sweep due:  stamp:8
@@ -45,6 +46,8 @@ public final class Rows {
     private static final byte HEAD = 0;
     private static final byte GENERATIONS = 1;
     private static final byte RECORDING = 2;
+
+    private static final byte INDEXES = -1;
 
     private static final byte STATUS = 0;
     private static final byte DATA = ExportRequest.KEY_ROW;
@@ -81,7 +84,7 @@ public final class Rows {
     }
 
     /// Start of a group's generations.
-    static Bytes generations(GroupId group) {
+    public static Bytes generations(GroupId group) {
         return finish(ByteBuffer.allocate(Long.BYTES + 1).putLong(group.value()).put(GENERATIONS));
     }
 
@@ -99,6 +102,13 @@ public final class Rows {
                         .putLong(group.value())
                         .put(HEAD)
                         .putLong(number));
+    }
+
+    /// Start of the rows of a replica's ordered indexes, which follow the marks and are as local.
+    /// They end at [#generations].
+    public static Bytes indexes(GroupId group) {
+        return finish(
+                ByteBuffer.allocate(Long.BYTES + 2).putLong(group.value()).put(HEAD).put(INDEXES));
     }
 
     /// Start of a group's rows.

@@ -572,6 +572,16 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         }
     }
 
+    /// The present rows, for a reader that has its own way to them.
+    protected final FrozenRows rowsThrough(Engine.View access) {
+        return new FrozenRows(keys.rows(), keys.status(), access, anotherReference());
+    }
+
+    /// The engine without the group's buffer; the caller closes the reference.
+    protected final EngineReference anotherReference() {
+        return engineReference.another();
+    }
+
     @Override
     public StateScan scan() {
         return new KvScan(freeze());

@@ -41,6 +41,7 @@ import dev.quorate.internal.sim.SimScheduler;
 import dev.quorate.internal.sim.StoredMachine;
 import dev.quorate.internal.sim.Violation;
 import dev.quorate.internal.types.ClusterVersion;
+import dev.quorate.internal.views.LaneViews;
 import dev.quorate.internal.views.LastWrites;
 import dev.quorate.kvsim.EntitySimulation;
 import dev.quorate.message.Refusal;
@@ -175,7 +176,10 @@ public final class SimEntities extends SimProgram {
             List<CompletableFuture<Boolean>> calls) {}
 
     private final class Replica extends StoreMachine
-            implements Viewable<FrozenEntities>, EffectEvaluator.Source, LastWrites.Source {
+            implements Viewable<FrozenEntities>,
+                    EffectEvaluator.Source,
+                    LastWrites.Source,
+                    LaneViews {
         private final GroupId group;
         private HostedEntities program;
 
@@ -204,6 +208,11 @@ public final class SimEntities extends SimProgram {
                 program = running;
                 run(program::machine);
             }
+        }
+
+        @Override
+        public <T> Optional<T> readOnLane(Function<Object, T> reader) {
+            return ((EntityMachine) machine()).readOnLane(reader);
         }
 
         @Override
@@ -367,7 +376,7 @@ public final class SimEntities extends SimProgram {
     }
 
     /// Starts one client, on a node that is ready.
-    void spawn(Consumer<EntitySimulation.Client> operation) {
+    public void spawn(Consumer<EntitySimulation.Client> operation) {
         Running any = random.pick(List.copyOf(ready.values()));
         busy++;
         callers.spawn(() -> {
@@ -533,7 +542,7 @@ public final class SimEntities extends SimProgram {
     }
 
     /// Runs a blocking operation on a node that seems to lead the group of a key.
-    <R extends @Nullable Object> R callLeader(String key, Function<Running, R> operation) {
+    public <R extends @Nullable Object> R callLeader(String key, Function<Running, R> operation) {
         return callAny(one -> leads(one, key), operation);
     }
 

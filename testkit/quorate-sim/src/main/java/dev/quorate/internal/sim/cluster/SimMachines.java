@@ -20,6 +20,7 @@ import dev.quorate.internal.sim.world.World;
 import dev.quorate.internal.transaction.KeyedQueries;
 import dev.quorate.internal.transaction.LockRows;
 import dev.quorate.internal.transaction.LockSet;
+import dev.quorate.internal.views.LaneViews;
 import dev.quorate.internal.views.LastWrites;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -28,7 +29,9 @@ import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -436,8 +439,9 @@ final class SimMachines implements StateMachineFactory {
         }
     }
 
-    /// A machine with a record of its last writes.
-    private final class OpenedWithLastWrites extends OpenedWithViews implements LastWrites.Source {
+    /// A machine with a record of its last writes, which may also lend its state on the lane.
+    private final class OpenedWithLastWrites extends OpenedWithViews
+            implements LastWrites.Source, LaneViews {
         private final LastWrites.Source source;
 
         OpenedWithLastWrites(
@@ -453,6 +457,11 @@ final class SimMachines implements StateMachineFactory {
         @Override
         public @Nullable LastWrites lastWrites() {
             return source.lastWrites();
+        }
+
+        @Override
+        public <T> Optional<T> readOnLane(Function<Object, T> reader) {
+            return source instanceof LaneViews lane ? lane.readOnLane(reader) : Optional.empty();
         }
     }
 }

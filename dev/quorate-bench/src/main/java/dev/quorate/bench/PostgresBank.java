@@ -4,8 +4,8 @@ import static dev.quorate.bench.bank.BankLoad.ACCOUNTS;
 
 import dev.quorate.bench.bank.BankLoad;
 import dev.quorate.bench.bank.BankSystem;
-import dev.quorate.bench.bank.BankSystem.Turn;
 import dev.quorate.bench.bank.CallTally;
+import dev.quorate.bench.load.LoadResult;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -13,8 +13,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// The bank on PostgreSQL, with a connection for each thread. A transaction is one call of a stored
@@ -45,45 +43,24 @@ final class PostgresBank implements BankSystem {
             """
                     .formatted(ACCOUNTS, BankLoad.TELLERS, BankLoad.BRANCHES);
 
-    private final PostgresServers servers;
-    private final List<Connection> connections = new ArrayList<>();
+    private final PostgresSessions sessions;
     private final CallTally tally = new CallTally();
 
-    private PostgresBank(PostgresServers servers) {
-        this.servers = servers;
+    private PostgresBank(PostgresSessions sessions) {
+        this.sessions = sessions;
     }
 
     static PostgresBank start() throws IOException {
-        PostgresBank bank = new PostgresBank(PostgresServers.start());
-        try {
-            while (bank.connections.size() < BankLoad.THREADS_MAX) {
-                bank.connections.add(bank.servers.connect());
-            }
-            try (Statement statement = bank.connections.getFirst().createStatement()) {
-                statement.execute(SCHEMA);
-            }
-            return bank;
-        } catch (SQLException failure) {
-            bank.close();
-            throw new IOException(failure);
-        }
+        return new PostgresBank(PostgresSessions.start(SCHEMA));
     }
 
     String version() throws IOException {
-        try {
-            return connections
-                    .getFirst()
-                    .getMetaData()
-                    .getDatabaseProductVersion()
-                    .split(" ", -1)[0];
-        } catch (SQLException failure) {
-            throw new IOException(failure);
-        }
+        return sessions.version();
     }
 
     @Override
-    public Turn measure(BankLoad load, Duration turn) {
-        return tally.measure(load, turn, (call, thread) -> call(call, connections.get(thread)));
+    public LoadResult measure(BankLoad load, Duration turn) {
+        return tally.measure(load, turn, (call, thread) -> call(call, sessions.of(thread)));
     }
 
     private void call(BankLoad.Call call, Connection connection) throws SQLException {
@@ -149,7 +126,7 @@ final class PostgresBank implements BankSystem {
     }
 
     private long number(String query) throws IOException {
-        try (Statement statement = connections.getFirst().createStatement();
+        try (Statement statement = sessions.of(0).createStatement();
                 ResultSet found = statement.executeQuery(query)) {
             return found.next() ? found.getLong(1) : 0;
         } catch (SQLException failure) {
@@ -159,12 +136,6 @@ final class PostgresBank implements BankSystem {
 
     @Override
     public void close() throws IOException {
-        try (servers) {
-            for (Connection connection : connections) {
-                connection.close();
-            }
-        } catch (SQLException failure) {
-            throw new IOException(failure);
-        }
+        sessions.close();
     }
 }

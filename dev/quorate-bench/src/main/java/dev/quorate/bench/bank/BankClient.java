@@ -3,12 +3,10 @@ package dev.quorate.bench.bank;
 import static dev.quorate.bench.bank.BankLoad.ACCOUNTS;
 
 import dev.quorate.bench.bank.BankLoad.Call;
+import dev.quorate.bench.load.BenchProcess;
 import dev.quorate.client.QuorateClient;
 import dev.quorate.message.Message;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -19,12 +17,9 @@ import java.util.stream.IntStream;
 
 /// The process that puts loads on the [BankNode]s, through the client.
 ///
-/// A line of its input is a [BankLoad] and milliseconds, or [#CHECK]. Each gets one [#REPLY].
+/// A line of its input is a [BankLoad] and milliseconds, or [#CHECK]. Each gets one reply.
 public final class BankClient {
     public static final String CHECK = "check";
-
-    /// Begins the lines of the output that are replies.
-    public static final String REPLY = "reply ";
 
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final int PAIRS = 10_000;
@@ -45,19 +40,13 @@ public final class BankClient {
         try (QuorateClient client = QuorateClient.builder(args).connect()) {
             BankClient bank = new BankClient(client);
             var _ = bank.sum(0, ACCOUNTS, BankClient::account, new BankNode.Add(0));
-            BufferedReader in =
-                    new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-            for (String line = in.readLine(); line != null; line = in.readLine()) {
-                String[] words = line.split(" ", -1);
-                IO.println(
-                        REPLY
-                                + (line.equals(CHECK)
-                                        ? bank.check()
-                                        : bank.tally.measure(
-                                                BankLoad.valueOf(words[0]),
-                                                Duration.ofMillis(Long.parseLong(words[1])),
-                                                bank::call)));
-            }
+            BenchProcess.answer(words ->
+                    words.getFirst().equals(CHECK)
+                            ? bank.check()
+                            : bank.tally.measure(
+                                    BankLoad.valueOf(words.getFirst()),
+                                    Duration.ofMillis(Long.parseLong(words.getLast())),
+                                    bank::call));
         }
     }
 

@@ -1,7 +1,9 @@
 package dev.quorate.bench.bank;
 
+import dev.quorate.bench.load.ApplicationLoad;
+
 /// What is measured. A load that is not in [#isSql] runs only on Quorate.
-public enum BankLoad {
+public enum BankLoad implements ApplicationLoad {
     READ("read", Call.READ, 64),
     UPDATE("update", Call.UPDATE, 64),
     UPDATE_ALONE("update", Call.UPDATE, 1),
@@ -11,9 +13,6 @@ public enum BankLoad {
     TPC_B("like TPC-B", Call.TPC_B, 64),
     TRANSFER_IN_SLOT("transfer within a slot", Call.TRANSFER_IN_SLOT, 64),
     LOCK_ALONE("lock and unlock", Call.LOCK, 1);
-
-    /// The most threads of a load.
-    public static final int THREADS_MAX = 64;
 
     public static final int ACCOUNTS = 100_000;
     public static final int TELLERS = 100;
@@ -30,9 +29,9 @@ public enum BankLoad {
         LOCK
     }
 
-    public final String label;
+    private final String label;
     public final Call call;
-    public final int threads;
+    private final int threads;
 
     BankLoad(String label, Call call, int threads) {
         this.label = label;
@@ -40,7 +39,17 @@ public enum BankLoad {
         this.threads = threads;
     }
 
-    /// Whether a SQL database has a counterpart.
+    @Override
+    public String label() {
+        return label;
+    }
+
+    @Override
+    public int threads() {
+        return threads;
+    }
+
+    @Override
     public boolean isSql() {
         return call != Call.TRANSFER_IN_SLOT && call != Call.LOCK;
     }

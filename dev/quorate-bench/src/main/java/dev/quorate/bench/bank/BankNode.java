@@ -1,22 +1,17 @@
 package dev.quorate.bench.bank;
 
+import dev.quorate.bench.load.BenchProcess;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.Sorted;
-import dev.quorate.listener.QuorateListener;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
 import dev.quorate.node.Procedures;
-import dev.quorate.node.Quorate;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 
 /// The application, and one of its three processes. Quorate has its default settings.
 public final class BankNode {
-    /// The line of its output after which it serves clients.
-    public static final String SERVING = "serving";
 
     static final String TYPE = "account";
 
@@ -69,28 +64,8 @@ public final class BankNode {
 
     private BankNode() {}
 
-    /// Runs until its input ends.
-    ///
-    /// @param args its directory, the file of the secret, its addresses for links and for clients,
-    ///   the link addresses of all three nodes, and for the spread layout its number of groups
+    /// See [BenchProcess#serve].
     public static void main(String[] args) throws IOException {
-        try (Quorate node =
-                        Quorate.builder(Path.of(args[0]))
-                                .cluster("bank")
-                                .secret(Path.of(args[1]))
-                                .setting("links.listen", args[2])
-                                .setting("redis.listen", args[3])
-                                .founders(args[4], args[5], args[6])
-                                .settings(
-                                        args.length > 7
-                                                ? Map.of("cluster.groups", args[7])
-                                                : Map.of())
-                                .machines(Entities.of(ACCOUNT))
-                                .procedures(PROCEDURES)
-                                .start();
-                var _ = QuorateListener.start(node)) {
-            IO.println(SERVING);
-            var _ = System.in.readAllBytes();
-        }
+        BenchProcess.serve(args, Entities.of(ACCOUNT), PROCEDURES);
     }
 }

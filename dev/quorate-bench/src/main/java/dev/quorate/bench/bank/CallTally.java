@@ -1,16 +1,12 @@
 package dev.quorate.bench.bank;
 
 import dev.quorate.bench.bank.BankLoad.Call;
+import dev.quorate.bench.load.CallingThreads;
+import dev.quorate.bench.load.LoadResult;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
-import org.HdrHistogram.ConcurrentHistogram;
-import org.HdrHistogram.Histogram;
-import org.jspecify.annotations.Nullable;
 
 /// Runs closed loops, and counts their calls, from which the balances follow.
 public final class CallTally {
@@ -44,44 +40,11 @@ public final class CallTally {
     }
 
     /// Runs a load. The first failure ends it, because the balances would not be known any more.
-    public BankSystem.Turn measure(BankLoad load, Duration turn, Caller caller) {
-        Histogram micros = new ConcurrentHistogram(3);
-        AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
-        List<Thread> threads = new ArrayList<>();
-        long begunNanos = System.nanoTime();
-        for (int i = 0; i < load.threads; i++) {
-            int thread = i;
-            threads.add(
-                    Thread.ofPlatform()
-                            .start(() -> {
-                                try {
-                                    while (System.nanoTime() - begunNanos < turn.toNanos()
-                                            && failure.get() == null) {
-                                        long startNanos = System.nanoTime();
-                                        caller.call(load.call, thread);
-                                        micros.recordValue(
-                                                (System.nanoTime() - startNanos) / 1_000);
-                                    }
-                                } catch (Exception thrown) {
-                                    failure.compareAndSet(null, thrown);
-                                }
-                            }));
-        }
-        try {
-            for (Thread thread : threads) {
-                thread.join();
-            }
-        } catch (InterruptedException interrupt) {
-            Thread.currentThread().interrupt();
-            failure.set(interrupt);
-        }
-        if (failure.get() != null) {
-            throw new IllegalStateException("a call has failed: " + load.label, failure.get());
-        }
-        calls.merge(load.call, micros.getTotalCount(), Long::sum);
-        return new BankSystem.Turn(
-                micros.getTotalCount() * 1e9 / (double) (System.nanoTime() - begunNanos),
-                micros.getValueAtPercentile(99) / 1e3);
+    public LoadResult measure(BankLoad load, Duration turn, Caller caller) {
+        LoadResult result =
+                CallingThreads.run(load, turn, thread -> caller.call(load.call, thread));
+        calls.merge(load.call, result.calls(), Long::sum);
+        return result;
     }
 
     /// See [BankSystem#check].

@@ -16,32 +16,28 @@ import java.util.List;
 /// The help desk on PostgreSQL. It has no GIN index: a tenant's rows are few, and the index would
 /// slow the mix down.
 record PostgresDesk(PostgresSessions sessions, DeskData data) implements LoadedSystem<DeskLoad> {
-    private static final String SCHEMA =
-            """
-            CREATE TABLE ticket (key text PRIMARY KEY, tenant text, state text, changed bigint, text text, note text,
-                words tsvector GENERATED ALWAYS AS (to_tsvector('simple', text)) STORED);
-            INSERT INTO ticket SELECT 'k' || n, 't' || mod(n, %1$d), states[1 + mod(n / %1$d, cardinality(states))], n,
-                'the ' || words[1 + mod(n / %1$d, cardinality(words))] || ' of room ' || n || ' does not work since monday',
-                repeat('x', %3$d)
-                FROM generate_series(0, %2$d - 1) n, string_to_array('%4$s', ' ') states, string_to_array('%5$s', ' ') words;
-            CREATE INDEX ON ticket (tenant, changed DESC);
-            CREATE INDEX ON ticket (tenant, state);
-            """;
-
     private static final String SELECT =
             "SELECT tenant, state, changed, text, note FROM ticket WHERE ";
 
     static PostgresDesk start(DeskData data) throws IOException {
-        return new PostgresDesk(
-                PostgresSessions.start(
-                        SCHEMA.formatted(
+        String schema =
+                """
+                CREATE TABLE ticket (key text PRIMARY KEY, tenant text, state text, changed bigint, text text, note text,
+                    words tsvector GENERATED ALWAYS AS (to_tsvector('simple', text)) STORED);
+                INSERT INTO ticket SELECT 'k' || n, 't' || mod(n, %1$d), states[1 + mod(n / %1$d, cardinality(states))], n,
+                    'the ' || words[1 + mod(n / %1$d, cardinality(words))] || ' of room ' || n || ' does not work since monday',
+                    repeat('x', %3$d)
+                    FROM generate_series(0, %2$d - 1) n, string_to_array('%4$s', ' ') states, string_to_array('%5$s', ' ') words;
+                CREATE INDEX ON ticket (tenant, changed DESC);
+                CREATE INDEX ON ticket (tenant, state);
+                """
+                        .formatted(
                                 data.tenants(),
                                 data.tickets(),
                                 data.noteBytes(),
                                 String.join(" ", DeskData.STATES),
-                                String.join(" ", DeskData.WORDS)),
-                        "VACUUM ANALYZE ticket"),
-                data);
+                                String.join(" ", DeskData.WORDS));
+        return new PostgresDesk(PostgresSessions.start(schema, "VACUUM ANALYZE ticket"), data);
     }
 
     @Override

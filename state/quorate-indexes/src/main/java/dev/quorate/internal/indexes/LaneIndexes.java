@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// there ends it with [BoundedOperation#exceeded].
 final class LaneIndexes extends IndexedView {
     /// What reading an entity, and beginning a scan, cost beside a term.
-    private static final int ENTITY_UNITS = 8;
+    private static final long ENTITY_UNITS = 8;
 
     private static final int BYTES_PER_UNIT = 256;
     private static final int SCAN_UNITS = 16;

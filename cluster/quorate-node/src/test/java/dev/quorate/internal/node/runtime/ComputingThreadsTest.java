@@ -22,15 +22,31 @@ class ComputingThreadsTest {
             new ComputingThreads(2, started::add, checks::add, _ -> 0);
 
     @Test
-    void aFurtherTaskWaitsUntilOneHasEnded() {
-        for (int i = 0; i < 10; i++) {
-            threads.execute(1, () -> {});
-        }
+    void aFurtherTaskWaitsUntilOneHasEndedAndGetsItsThread() {
+        List<Integer> order = new ArrayList<>();
+        IntStream.range(0, 5).forEach(number -> threads.execute(1, () -> order.add(number)));
         checks.removeLast().run();
         assertThat(started).hasSize(2);
 
         started.getFirst().run();
-        assertThat(started).hasSize(3);
+        assertThat(order).containsExactly(0, 2, 3, 4);
+        assertThat(started).hasSize(2);
+    }
+
+    @Test
+    void aTaskThatWaitsForTheClusterMakesRoomAtOnce() {
+        ComputingThreads one = new ComputingThreads(1, started::add, _ -> {}, _ -> 0);
+        List<Integer> sizes = new ArrayList<>();
+        one.execute(
+                1,
+                () -> {
+                    sizes.add(started.size());
+                    one.pause();
+                    sizes.add(started.size());
+                });
+        one.execute(1, () -> {});
+        started.getFirst().run();
+        assertThat(sizes).containsExactly(1, 2);
     }
 
     @Test
@@ -101,7 +117,7 @@ class ComputingThreadsTest {
         List<Integer> order = new ArrayList<>();
         IntStream.range(0, 100)
                 .forEach(number -> threads.execute(number == 50 ? 2 : 1, () -> order.add(number)));
-        IntStream.range(0, 5).forEach(i -> started.get(i).run());
-        assertThat(order).containsExactly(0, 1, 2, 50, 3);
+        started.getFirst().run();
+        assertThat(order).startsWith(0, 2, 50, 3);
     }
 }

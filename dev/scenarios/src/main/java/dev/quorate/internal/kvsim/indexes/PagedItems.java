@@ -91,26 +91,7 @@ final class PagedItems {
                             read.apply(
                                     ALL.where(
                                             column("words").containsAny(List.of("red", "blue")))));
-            case 5 ->
-                    require(
-                            keys
-                                    .apply(item -> word.equals(item.colour()))
-                                    .collect(
-                                            Collectors.groupingBy(
-                                                    key -> itemOf(model, key).price(),
-                                                    TreeMap::new,
-                                                    Collectors.counting()))
-                                    .entrySet()
-                                    .stream()
-                                    .map(Object::toString),
-                            ALL
-                                    .where(column("colour").eq(word))
-                                    .groupBy(List.of("price"), Aggregate.count())
-                                    .orderBy(ascending("price"))
-                                    .list(moment)
-                                    .stream()
-                                    .map(row -> row.get("price") + "=" + row.get("count"))
-                                    .toList());
+            case 5 -> compareCounts(moment, model, word);
             default -> {
                 SearchBox box = BOX.where(column("price").le(least));
                 Predicate<Item> matches =
@@ -126,6 +107,25 @@ final class PagedItems {
             }
         }
         program.count("compared pages");
+    }
+
+    private void compareCounts(Queries moment, SortedMap<String, Shown> model, String colour) {
+        SortedMap<Long, Long> counts =
+                model.keySet().stream()
+                        .map(key -> itemOf(model, key))
+                        .filter(item -> colour.equals(item.colour()))
+                        .collect(
+                                Collectors.groupingBy(
+                                        Item::price, TreeMap::new, Collectors.counting()));
+        Relation grouped =
+                ALL.where(column("colour").eq(colour))
+                        .groupBy(List.of("price"), Aggregate.count())
+                        .orderBy(ascending("price"));
+        require(
+                counts.entrySet().stream().map(Object::toString),
+                grouped.list(moment).stream()
+                        .map(row -> row.get("price") + "=" + row.get("count"))
+                        .toList());
     }
 
     private static boolean has(Item item, String word) {

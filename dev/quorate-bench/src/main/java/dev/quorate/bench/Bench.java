@@ -34,7 +34,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description =
                 "Measures a cluster of three nodes on this machine, with mTLS and every write"
-                    + " fsynced. `quorate bench bank` and `desk` compare entities with PostgreSQL.")
+                        + " fsynced. `quorate bench bank` and `tickets` compare entities with"
+                        + " PostgreSQL.")
 public final class Bench implements Callable<Integer> {
     private static final List<String> PROCESS_PEERS =
             List.of("redis", "redis-chain", "valkey", "etcd");

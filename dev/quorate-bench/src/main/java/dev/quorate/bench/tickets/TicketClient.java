@@ -1,4 +1,4 @@
-package dev.quorate.bench.desk;
+package dev.quorate.bench.tickets;
 
 import dev.quorate.bench.load.BenchProcess;
 import dev.quorate.client.QuorateClient;
@@ -8,54 +8,54 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
-/// The process that puts loads on the [DeskNode]s, through the client. A line of its input is a
-/// [DeskLoad] and milliseconds.
-public final class DeskClient implements DeskData.Screens {
+/// The process that puts loads on the [TicketNode]s, through the client. A line of its input is a
+/// [TicketLoad] and milliseconds.
+public final class TicketClient implements TicketData.Screens {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final int OUTSTANDING = 256;
 
     private final QuorateClient client;
 
-    private DeskClient(QuorateClient client) {
+    private TicketClient(QuorateClient client) {
         this.client = client;
     }
 
     /// Opens the tickets, and runs until its input ends.
     ///
-    /// @param args the two numbers of a [DeskData], and the addresses of the nodes
+    /// @param args the two numbers of a [TicketData], and the addresses of the nodes
     public static void main(String[] args) {
-        DeskData data = new DeskData(Integer.parseInt(args[0]), Integer.parseInt(args[1]));
+        TicketData data = new TicketData(Integer.parseInt(args[0]), Integer.parseInt(args[1]));
         try (QuorateClient client =
                 QuorateClient.builder(Arrays.copyOfRange(args, 2, args.length)).connect()) {
-            DeskClient desk = new DeskClient(client);
-            desk.open(data);
+            TicketClient screens = new TicketClient(client);
+            screens.open(data);
             BenchProcess.answer(words ->
                     data.measure(
-                            DeskLoad.valueOf(words.getFirst()),
+                            TicketLoad.valueOf(words.getFirst()),
                             Duration.ofMillis(Long.parseLong(words.getLast())),
-                            _ -> desk));
+                            _ -> screens));
         }
     }
 
-    private void open(DeskData data) {
+    private void open(TicketData data) {
         IntStream.range(0, data.tickets())
                 .mapToObj(number ->
-                        client.entity(DeskNode.TYPE, "k" + number)
+                        client.entity(TicketNode.TYPE, "k" + number)
                                 .withDeadline(LIMIT)
-                                .askAsync(new DeskNode.Open(ticketOf(number, data))))
+                                .askAsync(new TicketNode.Open(ticketOf(number, data))))
                 .gather(Gatherers.windowFixed(OUTSTANDING))
                 .forEach(some -> some.forEach(CompletableFuture::join));
     }
 
-    /// `PostgresDesk` has the same rows.
-    private static DeskNode.Ticket ticketOf(int number, DeskData data) {
+    /// `PostgresTickets` has the same rows.
+    private static TicketNode.Ticket ticketOf(int number, TicketData data) {
         int own = number / data.tenants();
-        return new DeskNode.Ticket(
+        return new TicketNode.Ticket(
                 "t" + number % data.tenants(),
-                DeskData.STATES.get(own % DeskData.STATES.size()),
+                TicketData.STATES.get(own % TicketData.STATES.size()),
                 number,
                 "the "
-                        + DeskData.WORDS.get(own % DeskData.WORDS.size())
+                        + TicketData.WORDS.get(own % TicketData.WORDS.size())
                         + " of room "
                         + number
                         + " does not work since monday",
@@ -64,30 +64,30 @@ public final class DeskClient implements DeskData.Screens {
 
     @Override
     public int ticket(String key) {
-        return client.entity(DeskNode.TYPE, key).ask(new DeskNode.Show()).tenant().isEmpty()
+        return client.entity(TicketNode.TYPE, key).ask(new TicketNode.Show()).tenant().isEmpty()
                 ? 0
                 : 1;
     }
 
     @Override
     public int page(String tenant) {
-        return client.call(new DeskNode.Newest(tenant)).size();
+        return client.call(new TicketNode.Newest(tenant)).size();
     }
 
     @Override
     public int counts(String tenant) {
-        return client.call(new DeskNode.ByState(tenant)).values().stream()
+        return client.call(new TicketNode.ByState(tenant)).values().stream()
                 .mapToInt(Long::intValue)
                 .sum();
     }
 
     @Override
     public int search(String tenant, String word) {
-        return client.call(new DeskNode.Search(tenant, word)).size();
+        return client.call(new TicketNode.Search(tenant, word)).size();
     }
 
     @Override
     public int write(String key, long changed) {
-        return client.entity(DeskNode.TYPE, key).ask(new DeskNode.Touch(changed)) ? 1 : 0;
+        return client.entity(TicketNode.TYPE, key).ask(new TicketNode.Touch(changed)) ? 1 : 0;
     }
 }

@@ -1,4 +1,4 @@
-package dev.quorate.bench.desk;
+package dev.quorate.bench.tickets;
 
 import dev.quorate.bench.load.CallingThreads;
 import dev.quorate.bench.load.LoadResult;
@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntFunction;
 
-/// The tickets of the help desk. Ticket `n` belongs to the tenant `n % tenants`, so a tenant's
+/// The tickets of the ticket system. Ticket `n` belongs to the tenant `n % tenants`, so a tenant's
 /// tickets lie far apart.
 ///
 /// @param noteBytes the length of a note in each ticket, which no index has
-public record DeskData(int tenants, int noteBytes) {
+public record TicketData(int tenants, int noteBytes) {
     public static final int TICKETS_PER_TENANT = 200;
     public static final int PAGE_ROWS = 20;
     public static final List<String> STATES = List.of("open", "waiting", "solved", "closed");
@@ -52,12 +52,12 @@ public record DeskData(int tenants, int noteBytes) {
     /// Runs a load, and checks the size of each result.
     ///
     /// @param screens those of a thread
-    public LoadResult measure(DeskLoad load, Duration turn, IntFunction<Screens> screens) {
+    public LoadResult measure(TicketLoad load, Duration turn, IntFunction<Screens> screens) {
         return CallingThreads.run(
                 load, turn, thread -> call(load.nextCall(), screens.apply(thread)));
     }
 
-    private void call(DeskLoad call, Screens screens) throws Exception {
+    private void call(TicketLoad call, Screens screens) throws Exception {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         String key = "k" + random.nextInt(tickets());
         String tenant = "t" + random.nextInt(tenants);

@@ -1,4 +1,4 @@
-package dev.quorate.bench.desk;
+package dev.quorate.bench.tickets;
 
 import dev.quorate.bench.load.BenchProcess;
 import dev.quorate.entities.Entities;
@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The help desk, and one of its three processes.
-public final class DeskNode {
+/// The ticket system, and one of its three processes.
+public final class TicketNode {
     static final String TYPE = "ticket";
 
     record Ticket(String tenant, String state, long changed, String text, String note) {}
@@ -73,17 +73,17 @@ public final class DeskNode {
 
     private static final Procedures PROCEDURES =
             Procedures.of()
-                    .query(Newest.class, DeskNode::newest)
-                    .query(ByState.class, DeskNode::byState)
-                    .query(Search.class, DeskNode::search);
+                    .query(Newest.class, TicketNode::newest)
+                    .query(ByState.class, TicketNode::byState)
+                    .query(Search.class, TicketNode::search);
 
-    private DeskNode() {}
+    private TicketNode() {}
 
     private static List<Ticket> newest(Quorate node, Newest asked) {
         return TICKETS.records()
                 .where(Expr.column("tenant").eq(asked.tenant()))
                 .orderBy(SortKey.descending("changed"))
-                .page(node.queries(), DeskData.PAGE_ROWS, null)
+                .page(node.queries(), TicketData.PAGE_ROWS, null)
                 .map(TICKETS::recordOf)
                 .items();
     }
@@ -102,7 +102,7 @@ public final class DeskNode {
         return SearchBox.of(TICKETS.tableWithRecords(), "text", 1)
                 .where(Expr.column("tenant").eq(asked.tenant()))
                 .fetch(EntityTable.RECORD)
-                .search(node.queries(), asked.word(), DeskData.PAGE_ROWS, null)
+                .search(node.queries(), asked.word(), TicketData.PAGE_ROWS, null)
                 .page()
                 .map(hit -> TICKETS.recordOf(hit.row()))
                 .items();

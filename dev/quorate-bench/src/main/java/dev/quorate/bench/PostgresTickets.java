@@ -1,9 +1,9 @@
 package dev.quorate.bench;
 
-import dev.quorate.bench.desk.DeskData;
-import dev.quorate.bench.desk.DeskLoad;
 import dev.quorate.bench.load.LoadResult;
 import dev.quorate.bench.load.LoadedSystem;
+import dev.quorate.bench.tickets.TicketData;
+import dev.quorate.bench.tickets.TicketLoad;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -13,13 +13,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The help desk on PostgreSQL. It has no GIN index: a tenant's rows are few, and the index would
-/// slow the mix down.
-record PostgresDesk(PostgresSessions sessions, DeskData data) implements LoadedSystem<DeskLoad> {
+/// The ticket system on PostgreSQL. It has no GIN index: a tenant's rows are few, and the index
+/// would slow the mix down.
+record PostgresTickets(PostgresSessions sessions, TicketData data)
+        implements LoadedSystem<TicketLoad> {
     private static final String SELECT =
             "SELECT tenant, state, changed, text, note FROM ticket WHERE ";
 
-    static PostgresDesk start(DeskData data) throws IOException {
+    static PostgresTickets start(TicketData data) throws IOException {
         String schema =
                 """
                 CREATE TABLE ticket (key text PRIMARY KEY, tenant text, state text, changed bigint, text text, note text,
@@ -35,17 +36,17 @@ record PostgresDesk(PostgresSessions sessions, DeskData data) implements LoadedS
                                 data.tenants(),
                                 data.tickets(),
                                 data.noteBytes(),
-                                String.join(" ", DeskData.STATES),
-                                String.join(" ", DeskData.WORDS));
-        return new PostgresDesk(PostgresSessions.start(schema, "VACUUM ANALYZE ticket"), data);
+                                String.join(" ", TicketData.STATES),
+                                String.join(" ", TicketData.WORDS));
+        return new PostgresTickets(PostgresSessions.start(schema, "VACUUM ANALYZE ticket"), data);
     }
 
     @Override
-    public LoadResult measure(DeskLoad load, Duration turn) {
+    public LoadResult measure(TicketLoad load, Duration turn) {
         return data.measure(load, turn, thread -> new Session(sessions.of(thread)));
     }
 
-    private record Session(Connection connection) implements DeskData.Screens {
+    private record Session(Connection connection) implements TicketData.Screens {
         @Override
         public int ticket(String key) throws SQLException {
             return rows(SELECT + "key = ?", key).size();
@@ -54,7 +55,9 @@ record PostgresDesk(PostgresSessions sessions, DeskData data) implements LoadedS
         @Override
         public int page(String tenant) throws SQLException {
             return rows(
-                            SELECT + "tenant = ? ORDER BY changed DESC LIMIT " + DeskData.PAGE_ROWS,
+                            SELECT
+                                    + "tenant = ? ORDER BY changed DESC LIMIT "
+                                    + TicketData.PAGE_ROWS,
                             tenant)
                     .size();
         }
@@ -75,7 +78,7 @@ record PostgresDesk(PostgresSessions sessions, DeskData data) implements LoadedS
                             SELECT
                                     + "tenant = ? AND words @@ plainto_tsquery('simple', ?) ORDER"
                                     + " BY ts_rank(words, plainto_tsquery('simple', ?)) DESC LIMIT "
-                                    + DeskData.PAGE_ROWS,
+                                    + TicketData.PAGE_ROWS,
                             tenant,
                             word,
                             word)

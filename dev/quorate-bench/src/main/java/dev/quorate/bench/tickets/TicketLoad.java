@@ -1,4 +1,4 @@
-package dev.quorate.bench.desk;
+package dev.quorate.bench.tickets;
 
 import dev.quorate.bench.load.ApplicationLoad;
 import java.util.Collections;
@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
-/// The screens of a help desk.
-public enum DeskLoad implements ApplicationLoad {
+/// The screens of a ticket system.
+public enum TicketLoad implements ApplicationLoad {
     TICKET("a ticket by its key"),
     PAGE("a tenant's newest 20"),
     COUNTS("its counts by state"),
@@ -16,7 +16,7 @@ public enum DeskLoad implements ApplicationLoad {
     MIX("the mix");
 
     /// The calls of the mix, each as often as its share.
-    private static final List<DeskLoad> MIXED =
+    private static final List<TicketLoad> MIXED =
             Stream.of(
                             Collections.nCopies(11, TICKET),
                             Collections.nCopies(4, PAGE),
@@ -27,7 +27,7 @@ public enum DeskLoad implements ApplicationLoad {
 
     private final String label;
 
-    DeskLoad(String label) {
+    TicketLoad(String label) {
         this.label = label;
     }
 
@@ -42,7 +42,7 @@ public enum DeskLoad implements ApplicationLoad {
     }
 
     /// What a thread does next, which is never the mix.
-    DeskLoad nextCall() {
+    TicketLoad nextCall() {
         return this == MIX ? MIXED.get(ThreadLocalRandom.current().nextInt(MIXED.size())) : this;
     }
 }

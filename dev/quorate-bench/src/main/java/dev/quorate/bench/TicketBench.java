@@ -1,10 +1,10 @@
 package dev.quorate.bench;
 
-import dev.quorate.bench.desk.DeskClient;
-import dev.quorate.bench.desk.DeskData;
-import dev.quorate.bench.desk.DeskLoad;
-import dev.quorate.bench.desk.DeskNode;
 import dev.quorate.bench.load.LoadedSystem;
+import dev.quorate.bench.tickets.TicketClient;
+import dev.quorate.bench.tickets.TicketData;
+import dev.quorate.bench.tickets.TicketLoad;
+import dev.quorate.bench.tickets.TicketNode;
 import dev.quorate.internal.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,16 +18,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// `quorate bench desk`: the screens of an application, beside PostgreSQL through JDBC.
+/// `quorate bench tickets`: the screens of an application, beside PostgreSQL through JDBC.
 @Command(
-        name = "quorate bench desk",
+        name = "quorate bench tickets",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
         sortOptions = false,
         description =
-                "Runs the lists, counts, searches and writes of a help desk on three nodes, and on"
-                        + " PostgreSQL with two standbys and quorum commit.")
-public final class DeskBench implements Callable<Integer> {
+                "Runs the lists, counts, searches and writes of a ticket system on three nodes, and"
+                        + " on PostgreSQL with two standbys and quorum commit.")
+public final class TicketBench implements Callable<Integer> {
     private static final int TENANTS_MAX = 1_000_000;
     private static final int NOTE_BYTES_MAX = 32 << 10;
 
@@ -43,11 +43,11 @@ public final class DeskBench implements Callable<Integer> {
     @Option(names = "--note", paramLabel = "BYTES", description = "Makes each ticket larger.")
     private int noteBytes;
 
-    private DeskBench() {}
+    private TicketBench() {}
 
     /// Runs the benchmark.
     public static void main(String[] args) {
-        Bench.run(new DeskBench(), args);
+        Bench.run(new TicketBench(), args);
     }
 
     @Override
@@ -59,12 +59,12 @@ public final class DeskBench implements Callable<Integer> {
                     "--tenants must be 1 to %d, and --note 0 to %d"
                             .formatted(TENANTS_MAX, NOTE_BYTES_MAX));
         }
-        DeskData data = new DeskData(tenants, noteBytes);
+        TicketData data = new TicketData(tenants, noteBytes);
         Path directory = Files.createTempDirectory("quorate-bench");
         try (var comparison =
-                        new LoadComparison<DeskLoad, LoadedSystem<DeskLoad>>(
-                                List.of(DeskLoad.values()), options);
-                PostgresDesk postgres = PostgresDesk.start(data)) {
+                        new LoadComparison<TicketLoad, LoadedSystem<TicketLoad>>(
+                                List.of(TicketLoad.values()), options);
+                PostgresTickets postgres = PostgresTickets.start(data)) {
             comparison.add(
                     QuorateBuild.CURRENT.system(),
                     start(data, directory.resolve("compact"), /* isSpread= */ false));
@@ -81,13 +81,13 @@ public final class DeskBench implements Callable<Integer> {
         }
     }
 
-    static LoadedSystem<DeskLoad> start(DeskData data, Path directory, boolean isSpread)
+    static LoadedSystem<TicketLoad> start(TicketData data, Path directory, boolean isSpread)
             throws IOException {
         List<String> sizes =
                 List.of(Integer.toString(data.tenants()), Integer.toString(data.noteBytes()));
-        return ApplicationProcesses.<DeskLoad>start(
+        return ApplicationProcesses.<TicketLoad>start(
                 QuorateBuild.CURRENT,
-                new ApplicationProcesses.Application(DeskNode.class, DeskClient.class, sizes),
+                new ApplicationProcesses.Application(TicketNode.class, TicketClient.class, sizes),
                 directory,
                 isSpread);
     }

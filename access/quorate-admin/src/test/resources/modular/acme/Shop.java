@@ -1,5 +1,6 @@
 package acme;
 
+import acme.api.Amount;
 import dev.quorate.internal.admin.BuildVersion;
 import dev.quorate.admin.NodeAdmin;
 import dev.quorate.admin.NodeMetrics;
@@ -31,7 +32,7 @@ public final class Shop implements ServiceState<Shop.Order, Void, Integer, List<
 
     private final List<Order> orders = new ArrayList<>();
 
-    record Order(String item) {}
+    record Order(String item, Amount amount) {}
 
     @Override
     public Integer apply(ServiceCommand<Order> command) {
@@ -79,7 +80,7 @@ public final class Shop implements ServiceState<Shop.Order, Void, Integer, List<
                 HttpClient http = HttpClient.newHttpClient()) {
             first.awaitReady(Duration.ofMinutes(1));
             second.awaitReady(Duration.ofMinutes(1));
-            first.service(SERVICE).write("k", new Order("many packets".repeat(10_000)));
+            first.service(SERVICE).write("k", new Order("many packets".repeat(10_000), new Amount(2)));
             IO.println("orders " + second.service(SERVICE).read("k"));
             SimpleMeterRegistry registry = new SimpleMeterRegistry();
             metrics.bindTo(registry);

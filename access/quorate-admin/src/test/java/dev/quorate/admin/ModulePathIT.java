@@ -77,7 +77,8 @@ class ModulePathIT {
                                 "-d",
                                 classes,
                                 SOURCES + "module-info.java",
-                                SOURCES + "acme/Shop.java");
+                                SOURCES + "acme/Shop.java",
+                                SOURCES + "acme/api/Amount.java");
         assertThat(compiled).as(errors.toString()).isZero();
 
         List<String> command =

@@ -2,6 +2,7 @@ package dev.quorate.internal.mapping;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.net.URL;
 import java.util.ArrayList;
@@ -59,7 +60,13 @@ public final class ValueComparison {
     /// @param isWritten whether the mapper writes it
     /// @param isCollection whether its declared type admits any collection
     /// @param isIgnored whether an annotation keeps it out of the JSON
-    private record Part(Field field, boolean isWritten, boolean isIgnored, boolean isCollection) {}
+    /// @param accessor null unless a module hides the field
+    private record Part(
+            Field field,
+            @Nullable Method accessor,
+            boolean isWritten,
+            boolean isIgnored,
+            boolean isCollection) {}
 
     /// @param parts null if `equals` or `toString` must compare such objects
     /// @param trustsEquals whether a class with a format of its own may have fields that differ
@@ -99,11 +106,10 @@ public final class ValueComparison {
         try {
             for (Field field : TypeGraph.fieldsOf(type)) {
                 if (!MappedClass.isTransient(field)) {
-                    // an application opens its packages only to Jackson
-                    ClassUtil.checkAndFixAccess(field, true);
                     parts.add(
                             new Part(
                                     field,
+                                    open(field),
                                     mapped.writes(field),
                                     mapped.ignores(field),
                                     field.getGenericType()
@@ -112,10 +118,28 @@ public final class ValueComparison {
                                                     ".*java\\.(util\\.(Sequenced)?Collection|lang\\.Iterable)\\b.*")));
                 }
             }
-        } catch (IllegalArgumentException _) {
+        } catch (IllegalArgumentException | NoSuchMethodException _) {
             return new Layout(null, hasEquals, false);
         }
         return new Layout(parts, hasEquals, hasEquals && !mapped.isBean() && !type.isRecord());
+    }
+
+    /// Makes a field readable through Jackson, to which alone an application opens its packages.
+    ///
+    /// @return the accessor of a record whose package is not open; null if the field can be read
+    /// @throws NoSuchMethodException for another class of such a package
+    private static @Nullable Method open(Field field) throws NoSuchMethodException {
+        Class<?> owner = field.getDeclaringClass();
+        if (owner.getModule().isOpen(owner.getPackageName(), ClassUtil.class.getModule())) {
+            ClassUtil.checkAndFixAccess(field, true);
+            return null;
+        }
+        if (!owner.isRecord()) {
+            throw new NoSuchMethodException(field.getName());
+        }
+        Method accessor = owner.getMethod(field.getName());
+        ClassUtil.checkAndFixAccess(accessor, true);
+        return accessor;
     }
 
     private static boolean isTree(Class<?> type) {
@@ -182,11 +206,12 @@ public final class ValueComparison {
                 "check its annotations, its accessor and what the constructor does with it");
     }
 
-    private static Object valueOf(Field field, Object owner) {
+    private static Object valueOf(Part part, Object owner) {
+        Method accessor = part.accessor();
         try {
-            return field.get(owner);
-        } catch (IllegalAccessException impossible) {
-            throw new IllegalStateException(impossible);
+            return accessor == null ? part.field().get(owner) : accessor.invoke(owner);
+        } catch (ReflectiveOperationException failure) {
+            throw new IllegalStateException(failure);
         }
     }
 
@@ -300,8 +325,8 @@ public final class ValueComparison {
                         allowsUntyped && (part.isIgnored() || isWriteOnly(part))
                                 ? null
                                 : compare(
-                                        valueOf(part.field(), written),
-                                        valueOf(part.field(), read),
+                                        valueOf(part, written),
+                                        valueOf(part, read),
                                         part.isCollection());
                 if (found != null) {
                     if (paired != null) {
@@ -493,11 +518,7 @@ public final class ValueComparison {
             }
             int hash = 0;
             for (Part part : parts) {
-                hash =
-                        31 * hash
-                                + (part.isIgnored()
-                                        ? 0
-                                        : hashOf(valueOf(part.field(), value), depth - 1));
+                hash = 31 * hash + (part.isIgnored() ? 0 : hashOf(valueOf(part, value), depth - 1));
             }
             return hash;
         }

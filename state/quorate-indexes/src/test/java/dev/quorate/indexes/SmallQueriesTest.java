@@ -401,12 +401,20 @@ class SmallQueriesTest {
         fill("s", 1, "");
         ZoneId oslo = ZoneId.of("Europe/Oslo");
 
-        for (String name : List.of("day", "local")) {
-            Expr month = column(name).floorTo(ChronoUnit.MONTHS, oslo);
-            assertThat(ALL.with("month", month).single(all()).getLong("month"))
-                    .isEqualTo(Instant.parse("2026-03-01T00:00:00Z").toEpochMilli());
+        Expr ofDay = column("day").floorTo(ChronoUnit.MONTHS, oslo);
+        Expr ofTime = column("local").floorTo(ChronoUnit.MONTHS, oslo);
+        LocalDate first = LocalDate.of(2026, 3, 1);
+
+        assertThat(ALL.with("month", ofDay).single(all()).getLong("month"))
+                .isEqualTo(first.toEpochDay());
+        assertThat(ALL.with("month", ofTime).single(all()).getLong("month"))
+                .isEqualTo(Instant.parse("2026-03-01T00:00:00Z").toEpochMilli());
+        assertThat(ALL.where(ofDay.eq(first).and(ofDay.le(column("day")))).list(all())).hasSize(1);
+        for (Expr month : List.of(ofDay, ofTime)) {
             assertThatThrownBy(() -> ALL.aggregate(Aggregate.min(month)))
                     .hasMessageContaining("in with()");
         }
+        assertThatThrownBy(() -> ALL.where(ofTime.le(column("day"))))
+                .hasMessageContaining("mixes times");
     }
 }

@@ -9,6 +9,7 @@ import dev.quorate.tables.RowValues;
 import dev.quorate.tables.ValueType;
 import dev.quorate.tables.Values;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -90,7 +91,8 @@ record Evaluator(Expr source, ValueType type, int column, Body body) {
             case IN -> membership(expr, operands);
             case CONTAINS_ANY -> containment(expr, operands, columns);
             case EXACT_TIME -> exactTime(expr, operands.getFirst().require(ValueType.LONG));
-            case CALENDAR_FLOOR -> calendarFloor(expr, operands);
+            case CALENDAR_FLOOR -> calendarFloor(expr, operands, /* unitMillis= */ 1);
+            case DATE_FLOOR -> calendarFloor(expr, operands, Duration.ofDays(1).toMillis());
             case IF ->
                     choice(
                             expr,
@@ -203,7 +205,7 @@ record Evaluator(Expr source, ValueType type, int column, Body body) {
                                 : null);
     }
 
-    private static Evaluator calendarFloor(Expr expr, List<Evaluator> operands) {
+    private static Evaluator calendarFloor(Expr expr, List<Evaluator> operands, long unitMillis) {
         CalendarPeriods periods =
                 new CalendarPeriods(
                         ChronoUnit.valueOf((String) operands.get(1).source.value),
@@ -212,7 +214,8 @@ record Evaluator(Expr source, ValueType type, int column, Body body) {
                 expr,
                 ValueType.LONG,
                 List.of(operands.getFirst().require(ValueType.LONG), operands.get(1)),
-                (time, _) -> periods.startOf((Long) time));
+                (time, _) ->
+                        periods.startOf(Math.multiplyExact((Long) time, unitMillis)) / unitMillis);
     }
 
     private static ValueType widest(Evaluator left, Evaluator right) {

@@ -16,6 +16,7 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import java.math.BigDecimal;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -71,7 +72,10 @@ public final class Expr {
         CONTAINS_ANY,
 
         /// A column of times, with the fraction of a millisecond that its component has.
-        EXACT_TIME
+        EXACT_TIME,
+
+        /// The first day of a date's period, both in days.
+        DATE_FLOOR
     }
 
     /// The operations that compare two values.
@@ -219,10 +223,14 @@ public final class Expr {
 
     /// The start of the hour, day, week, month or year of this time, both in milliseconds since the
     /// epoch. Weeks begin on Monday. A `LocalDate` or `LocalDateTime` is local already: the zone
-    /// does not move it, and its result counts as if it were in UTC.
+    /// does not move it, and its result is of the same kind.
     public Expr floorTo(ChronoUnit unit, ZoneId zone) {
         var _ = new CalendarPeriods(unit, zone);
         return apply(Op.CALENDAR_FLOOR, unit.name(), zone.getId());
+    }
+
+    Expr dateFloorTo(ChronoUnit unit) {
+        return apply(Op.DATE_FLOOR, unit.name(), ZoneOffset.UTC.getId());
     }
 
     /// This integer as a decimal, whose sums have no limit.

@@ -29,6 +29,9 @@ final class TypedConstants {
     private static final Set<Expr.Op> ORDERS =
             Set.of(Expr.Op.LT, Expr.Op.LE, Expr.Op.GT, Expr.Op.GE);
 
+    private static final Set<Expr.Op> FLOORS =
+            Set.of(Expr.Op.FLOOR, Expr.Op.CALENDAR_FLOOR, Expr.Op.DATE_FLOOR);
+
     /// The unit of a computed column without a class, which may be any.
     private static final String UNDECLARED = "undeclared";
 
@@ -83,9 +86,9 @@ final class TypedConstants {
         if (!isDate && !units.equals(Set.of(LocalDateTime.class.getSimpleName()))) {
             return expr.map(operand -> withLocalPeriods(operand, origins));
         }
-        Expr time = expr.operands.getFirst();
-        return (isDate ? time.times(Duration.ofDays(1).toMillis()) : time)
-                .floorTo(ChronoUnit.valueOf((String) expr.operands.get(1).value), ZoneOffset.UTC);
+        Expr time = withLocalPeriods(expr.operands.getFirst(), origins);
+        ChronoUnit unit = ChronoUnit.valueOf((String) expr.operands.get(1).value);
+        return isDate ? time.dateFloorTo(unit) : time.floorTo(unit, ZoneOffset.UTC);
     }
 
     /// The periods of a zone are those of instants.
@@ -134,7 +137,7 @@ final class TypedConstants {
         }
     }
 
-    /// A column keeps its unit when a constant is added.
+    /// A column keeps its unit when a constant is added, and when it is rounded.
     private static Set<String> unitsOf(
             Expr operand, Function<String, @Nullable ColumnOrigin> origins) {
         if (operand.op == Expr.Op.COLUMN) {
@@ -143,7 +146,9 @@ final class TypedConstants {
         boolean isShifted =
                 (operand.op == Expr.Op.PLUS || operand.op == Expr.Op.MINUS)
                         && operand.operands.getLast().op == Expr.Op.CONSTANT;
-        return isShifted ? unitsOf(operand.operands.getFirst(), origins) : Set.of();
+        return isShifted || FLOORS.contains(operand.op)
+                ? unitsOf(operand.operands.getFirst(), origins)
+                : Set.of();
     }
 
     private static Set<String> unitsOf(@Nullable ColumnOrigin origin) {
@@ -211,8 +216,9 @@ final class TypedConstants {
                                     given.getSimpleName(),
                                     classes.isEmpty() || classes.contains(Object.class)
                                             ? "a column of unknown unit; give a number, such as"
-                                                  + " toEpochMilli(), or declare the class if it is"
-                                                  + " a computed column of the table"
+                                                    + " toEpochMilli() or toEpochDay(), or declare"
+                                                    + " the class if it is a computed column of the"
+                                                    + " table"
                                             : classes.stream()
                                                             .map(Class::getSimpleName)
                                                             .sorted()
@@ -223,7 +229,7 @@ final class TypedConstants {
         boolean isExact =
                 (ORDERS.contains(expr.op) || EQUALITIES.contains(expr.op))
                         && (given == LocalDate.class
-                                ? other == Expr.Op.COLUMN
+                                ? other == Expr.Op.COLUMN || other == Expr.Op.DATE_FLOOR
                                 : other == Expr.Op.EXACT_TIME
                                         || other == Expr.Op.FLOOR
                                         || other == Expr.Op.CALENDAR_FLOOR);

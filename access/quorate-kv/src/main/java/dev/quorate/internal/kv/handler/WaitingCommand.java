@@ -214,8 +214,8 @@ final class WaitingCommand {
         return asked;
     }
 
-    /// The slots reply in any order, so all keys are tried, in the order of the command. If one has
-    /// another type by now, only the key with elements is.
+    /// An earlier key may have elements by now, so all are tried, in the order of the command. If
+    /// one has another type, only the key with elements is.
     private void attemptAll(Bytes ready) {
         if (beginAttempt()) {
             var _ =
@@ -388,14 +388,14 @@ final class WaitingCommand {
             later(this::await);
         } else if (isAcross && wanted != null && reply instanceof Reply.Keyed) {
             attempt(new DataCall(slot, wanted.withoutWaiting(), call.valueBytesMax()));
-        } else if (isAcross && reply instanceof Reply.Bulk(Bytes key)) {
+        } else if (reply instanceof Reply.Bulk(Bytes key)) {
             attemptAll(key);
         } else if (reply instanceof Reply.Keyed) {
             answer.complete(reply);
         } else if (reply instanceof Reply.Sequence(List<Reply> ids)) {
             readAfter(ids);
         } else {
-            attempt(reply instanceof Reply.Bulk(Bytes key) ? forKey(key) : call);
+            attempt(call);
         }
     }
 

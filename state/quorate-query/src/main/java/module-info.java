@@ -20,6 +20,8 @@ module dev.quorate.tables {
     exports dev.quorate.tables.store;
     exports dev.quorate.internal.tables to
             dev.quorate.indexes;
+    exports dev.quorate.internal.tables.relation to
+            dev.quorate.indexes;
     exports dev.quorate.internal.tables.store to
             dev.quorate.indexes;
 }

@@ -7,7 +7,7 @@ import dev.quorate.internal.rows.keyspace.EntityHead;
 import dev.quorate.internal.rows.keyspace.EntityName;
 import dev.quorate.internal.tables.EntitySource;
 import dev.quorate.internal.tables.FirstRows;
-import dev.quorate.internal.tables.RowCondition;
+import dev.quorate.internal.tables.relation.RowCondition;
 import dev.quorate.internal.views.LastWrites;
 import dev.quorate.query.Budget;
 import dev.quorate.query.QueryFailure;

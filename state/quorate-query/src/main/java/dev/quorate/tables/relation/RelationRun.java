@@ -3,7 +3,7 @@ package dev.quorate.tables.relation;
 import dev.quorate.api.Outcome;
 import dev.quorate.internal.node.PlanOptions;
 import dev.quorate.internal.tables.EntitySource;
-import dev.quorate.internal.tables.RowCondition;
+import dev.quorate.internal.tables.relation.RowCondition;
 import dev.quorate.node.Job;
 import dev.quorate.node.Queries;
 import dev.quorate.node.RejectedException;

@@ -1,4 +1,4 @@
-package dev.quorate.internal.tables;
+package dev.quorate.internal.tables.relation;
 
 import dev.quorate.tables.Table;
 import dev.quorate.tables.relation.Expr;

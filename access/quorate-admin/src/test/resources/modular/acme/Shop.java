@@ -1,7 +1,6 @@
 package acme;
 
 import acme.api.Amount;
-import dev.quorate.internal.admin.BuildVersion;
 import dev.quorate.admin.NodeAdmin;
 import dev.quorate.admin.NodeMetrics;
 import dev.quorate.node.Founders;
@@ -105,7 +104,8 @@ public final class Shop implements ServiceState<Shop.Order, Void, Integer, List<
                                 + " "
                                 + path);
             }
-            IO.println(Quorate.class.getModule() + " " + BuildVersion.current());
+            Module module = Quorate.class.getModule();
+            IO.println(module + " " + module.getDescriptor().rawVersion().orElseThrow());
         }
     }
 }

@@ -30,7 +30,8 @@ final class TermRows implements RowSource {
     /// Closing takes it exclusively: the group may then be removed, or opened again.
     private final ReadWriteLock use = new ReentrantReadWriteLock();
 
-    /// An index of a queue begins with many removed rows. Guarded by itself.
+    /// Lets scans skip ranges of tombstones, such as those of a work queue's finished items. Access
+    /// is synchronized on `ranges`.
     private final RemovedRanges ranges;
 
     private boolean isClosed;
@@ -71,7 +72,11 @@ final class TermRows implements RowSource {
 
     @Override
     public void scanBack(Bytes from, Bytes to, Engine.Visitor visitor) {
-        throw new UnsupportedOperationException("an index has terms for each direction");
+        var _ =
+                whileOpen(() -> {
+                    engine.scanBack(from, to, visitor);
+                    return true;
+                });
     }
 
     /// Like [#scan], on the lane.

@@ -460,7 +460,13 @@
               <legacyMode>true</legacyMode>
               <quiet>true</quiet>
               <jarOutputDirectory>${project.build.directory}/attached</jarOutputDirectory>
-              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+              <!-- tools/release.sh compiles it -->
+              <doclet>ApiDoclet</doclet>
+              <docletPath>${maven.multiModuleProjectDirectory}/target/doclet</docletPath>
+              <additionalJOptions>
+                <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+                <additionalJOption>-J--add-exports=jdk.javadoc/jdk.javadoc.internal.tool=ALL-UNNAMED</additionalJOption>
+              </additionalJOptions>
             </configuration>
             <executions>
               <execution><goals><goal>jar</goal></goals></execution>

@@ -33,6 +33,7 @@ assemble() { # DIRECTORY [MAVEN_ARGUMENT...]: builds the exported sources into i
     local out=$1 staged=$sources/target/release version
     shift
     echo "Building the release of $commit, which takes some minutes ..." >&2
+    "$JAVA_HOME/bin/javac" --add-exports jdk.javadoc/jdk.javadoc.internal.tool=ALL-UNNAMED -d target/doclet tools/doclet/ApiDoclet.java
     maven -Prelease deploy -DaltDeploymentRepository="release::file://$staged/maven" "$@"
     # It has the time of the build, and only version ranges need it.
     find "$staged" -name 'maven-metadata.xml*' -delete

@@ -55,12 +55,15 @@ pages_in() { # DIRECTORY: its pages, as chapters below its index
 } >"$book/src/SUMMARY.md"
 "$mdbook" build "$book" --dest-dir "$site"
 
-# The jars of Javadoc and the site show the same classes: those outside of `internal`.
+# The jars of Javadoc and the site show the same: all outside of `internal` that names no type in it.
 mvn -q -B -Dmaven.test.skip -pl '!dev/checks,!dev/cluster-scenarios,!dev/scenarios,!dev/tutorial,!dev/types,!examples,!dev/quorate-bench,!dev/quorate-peers' \
     compile dependency:build-classpath -DincludeScope=compile -Dmdep.outputFile=target/site.classpath "$@"
 find {cluster,state,access,testkit}/*/src/main/java/dev -name '*.java' ! -path '*/internal/*' >"$book/sources"
 classpath=$(for file in {cluster,state,access,testkit}/*/target/site.classpath; do tr : '\n' <"$file"; echo; echo "$PWD/${file%site.classpath}classes"; done | sort -u | paste -sd: -)
-"$JAVA_HOME/bin/javadoc" -J-XX:TieredStopAtLevel=1 -quiet -Xdoclint:none -notimestamp -encoding UTF-8 -windowtitle Quorate -doctitle Quorate \
+exports=--add-exports=jdk.javadoc/jdk.javadoc.internal.tool=ALL-UNNAMED
+"$JAVA_HOME/bin/javac" $exports -d target/doclet tools/doclet/ApiDoclet.java
+"$JAVA_HOME/bin/javadoc" -J$exports -doclet ApiDoclet -docletpath target/doclet \
+    -J-XX:TieredStopAtLevel=1 -quiet -Xdoclint:none -notimestamp -encoding UTF-8 -windowtitle Quorate -doctitle Quorate \
     -overview tools/javadoc-overview.html -group Entities 'dev.quorate.entit*:dev.quorate.message:dev.quorate.node:dev.quorate.indexes' \
     -group Clients 'dev.quorate.client:dev.quorate.lock:dev.quorate.changes:dev.quorate.spring:dev.quorate.listener' \
     -cp "$classpath" -d "$site/api" "@$book/sources"

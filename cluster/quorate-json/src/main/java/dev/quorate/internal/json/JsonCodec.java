@@ -192,14 +192,19 @@ record JsonCodec<T extends @Nullable Object>(
 
     @Override
     public T decode(Bytes encoded) {
+        return decode(encoded, reader.getAttributes().getAttribute(WHOLE_NUMBERS) != null);
+    }
+
+    /// @param isWhole whether it refuses numbers that it would truncate
+    T decode(Bytes encoded, boolean isWhole) {
         byte[] source = encoded.toByteArray();
         ObjectReader own = readerOf(at -> at < source.length ? source[(int) at] : -1);
         try {
             if (!(own.getAttributes().getAttribute(REPLY_CLASSES) instanceof JsonMapping classes)) {
-                return read(own, source);
+                return read(own, source, isWhole);
             }
             RenamedFields unknown = new RenamedFields();
-            T value = read(own.withAttribute(RenamedFields.class, unknown), source);
+            T value = read(own.withAttribute(RenamedFields.class, unknown), source, isWhole);
             unknown.check(classes, () -> own.forType(Object.class).readValue(source));
             return value;
         } catch (JacksonException failure) {
@@ -207,8 +212,7 @@ record JsonCodec<T extends @Nullable Object>(
         }
     }
 
-    private T read(ObjectReader own, byte[] source) {
-        boolean isWhole = own.getAttributes().getAttribute(WHOLE_NUMBERS) != null;
+    private T read(ObjectReader own, byte[] source, boolean isWhole) {
         if (!isWhole && hasFixedNames()) {
             return own.readValue(source);
         }

@@ -44,11 +44,16 @@ public final class ReadBack {
         final @Nullable WrittenJson json;
         final List<Unknown> unknown;
 
-        /// @param json null if there are no unknown fields
+        /// @param json null if the value has the stored encoding
         private Result(@Nullable Object value, @Nullable WrittenJson json, List<Unknown> unknown) {
             this.value = value;
             this.json = json;
             this.unknown = unknown;
+        }
+
+        /// Whether the value has exactly the stored encoding, so that no code has added anything.
+        public boolean isExact() {
+            return json == null;
         }
 
         /// Whether the stored JSON has fields that the classes lack.
@@ -101,9 +106,12 @@ public final class ReadBack {
         if (!(codec instanceof JsonCodec<@Nullable Object> json)) {
             return new Result(codec.decode(stored), null, List.of());
         }
-        Object value = keepsUnknown ? json.decodeWithoutUnknown(stored) : json.decode(stored);
         long hash = Hash64.of(json.evolution().id(), stored);
-        if (isKnown(hash) || json.hasEncoding(value, stored)) {
+        if (isKnown(hash)) {
+            return new Result(json.decode(stored, /* isWhole= */ false), null, List.of());
+        }
+        Object value = keepsUnknown ? json.decodeWithoutUnknown(stored) : json.decode(stored);
+        if (json.hasEncoding(value, stored)) {
             remember(hash);
             return new Result(value, null, List.of());
         }

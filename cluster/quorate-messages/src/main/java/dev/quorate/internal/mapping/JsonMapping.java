@@ -115,6 +115,9 @@ public final class JsonMapping {
                                 .allowIfSubType(Object.class)
                                 .build())
                 .addModule(new StoredForms())
+                .addModule(
+                        new SimpleModule("quorate-records")
+                                .setDeserializerModifier(new RecordCreators()))
                 .addModules(modules);
     }
 

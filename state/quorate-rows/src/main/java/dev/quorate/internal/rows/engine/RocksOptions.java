@@ -38,6 +38,10 @@ final class RocksOptions implements AutoCloseable {
     private static final int JOBS_MAX = 16;
     private static final long LEVEL_BYTES_MIN = 256L << 20;
 
+    /// Each periodic flush adds a file, however small, and a compaction of them rewrites the whole
+    /// next level. Large files start one earlier, by their size.
+    static final int LEVEL_0_FILES = 8;
+
     /// RocksDB writes files as slowly as the amount of new data allows: a compaction at full speed
     /// would occupy a processor for which requests wait. This is the lowest rate for each
     /// background job.
@@ -82,6 +86,7 @@ final class RocksOptions implements AutoCloseable {
                         // cost what the smaller merges save
                         .setMaxBytesForLevelBase(
                                 Math.max(LEVEL_BYTES_MIN, 4 * memory.memtableBytes()))
+                        .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES)
                         .setMaxBackgroundJobs(jobs)
                         .setMaxSubcompactions(jobs / 2)
                         .setMaxOpenFiles(FileDescriptors.now().forStore())

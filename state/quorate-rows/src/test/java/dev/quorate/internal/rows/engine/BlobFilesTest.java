@@ -26,7 +26,7 @@ class BlobFilesTest {
     private static final BlobCollection OFF = BlobCollection.OFF;
 
     /// RocksDB compacts level 0 when it has so many files.
-    private static final int FLUSHES = 4;
+    private static final int FLUSHES = RocksOptions.LEVEL_0_FILES;
 
     @TempDir private Path directory;
 
@@ -89,10 +89,12 @@ class BlobFilesTest {
         try (Engine engine = RocksEngine.open(directory)) {
             fill(engine, rows);
             // every file keeps a fifth of its values
-            for (int file = 1; file <= FLUSHES; file++) {
+            for (int file = 0; file < FLUSHES; file++) {
                 WriteSet removals = new WriteSet();
-                for (int row = file; row < rows; row += 5) {
-                    removals.remove(key(row));
+                for (int row = file; row < rows; row += FLUSHES) {
+                    if (row % 5 != 0) {
+                        removals.remove(key(row));
+                    }
                 }
                 engine.flush(engine.write(removals));
             }

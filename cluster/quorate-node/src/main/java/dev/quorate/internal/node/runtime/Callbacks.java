@@ -34,7 +34,7 @@ public final class Callbacks {
             new ComputingThreads(
                     2 * Math.max(2, Runtime.getRuntime().availableProcessors()),
                     PLATFORM,
-                    CompletableFuture.delayedExecutor(500, TimeUnit.MICROSECONDS, VIRTUAL),
+                    CompletableFuture.delayedExecutor(500, TimeUnit.MICROSECONDS, Runnable::run),
                     SystemScheduler::cpuNanosOf);
 
     private Callbacks() {}

@@ -191,6 +191,20 @@ final class VerifiedInput extends IndexInput implements RandomAccessInput {
     }
 
     @Override
+    public void readInts(int[] into, int from, int count) throws IOException {
+        int bytes = Integer.BYTES * count;
+        int offset = count == 0 ? 0 : locate(position, bytes);
+        if (offset + bytes > block.length) {
+            super.readInts(into, from, count);
+            return;
+        }
+        for (int i = 0; i < count; i++) {
+            into[from + i] = (int) BitUtil.VH_LE_INT.get(block, offset + Integer.BYTES * i);
+        }
+        position += bytes;
+    }
+
+    @Override
     public long getFilePointer() {
         return position;
     }

@@ -17,6 +17,7 @@ import dev.quorate.query.TableScan;
 import dev.quorate.tables.Column;
 import dev.quorate.tables.InvalidInput;
 import dev.quorate.tables.Row;
+import dev.quorate.tables.Table;
 import dev.quorate.tables.relation.Aggregate;
 import dev.quorate.tables.relation.Expr;
 import dev.quorate.tables.relation.JoinKind;
@@ -24,6 +25,7 @@ import dev.quorate.tables.relation.Relation;
 import dev.quorate.tables.relation.SortKey;
 import dev.quorate.tables.search.SearchBox;
 import dev.quorate.tables.search.Text;
+import dev.quorate.types.VShardId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -109,6 +111,8 @@ class SmallQueriesTest {
     private static final Semaphore SLOW_CALLS = new Semaphore(0);
     private static volatile CompletableFuture<Boolean> slowColumn =
             CompletableFuture.completedFuture(true);
+
+    private static volatile String label = "";
 
     @TempDir Path directory;
     private Quorate node;
@@ -247,6 +251,64 @@ class SmallQueriesTest {
 
             slowColumn.complete(true);
             assertThat(keysOf(query.join())).containsExactly("mine0");
+        } finally {
+            slowColumn.complete(true);
+        }
+    }
+
+    @Test
+    @SuppressWarnings("serial") // the function is never deserialized
+    void anIndexDoesNotAnswerAloneUntilTheProgramHasComparedIt() {
+        EntityTable<Order> labelled =
+                ORDERS.computed(
+                                Column.string("label"),
+                                order -> {
+                                    if (order.text().equals("slow") && !slowColumn.isDone()) {
+                                        SLOW_CALLS.release();
+                                        var _ = slowColumn.join();
+                                    }
+                                    return label;
+                                })
+                        .indexedTogether("shop", "label");
+        Relation labels =
+                Relation.of(labelled.table())
+                        .where(column("shop").eq("mine"))
+                        .select("label")
+                        .distinct();
+        Runnable restart =
+                () -> {
+                    node.close();
+                    node =
+                            Quorate.builder(directory)
+                                    .machines(Entities.of(ORDER).with(labelled))
+                                    .start();
+                };
+        // the comparison stops in its second step
+        String lastKey =
+                IntStream.iterate(0, i -> i + 1)
+                        .mapToObj(i -> "k" + i)
+                        .filter(key -> Table.vshardOf(key).value() == VShardId.COUNT - 1)
+                        .findFirst()
+                        .orElseThrow();
+        write(Map.of(lastKey, Order.of("other", NOON, "slow")));
+        fill("mine", 200, "");
+        fill("other", 9_000, "");
+        label = "old";
+        restart.run();
+        await().atMost(LIMIT).until(() -> read(labels::list) == 0);
+
+        node.close();
+        label = "new";
+        slowColumn = new CompletableFuture<>();
+        try {
+            restart.run();
+            SLOW_CALLS.acquireUninterruptibly();
+            assertThat(
+                            read(all ->
+                                    assertThat(labels.list(all))
+                                            .extracting(row -> row.getString("label"))
+                                            .containsExactly("new")))
+                    .isEqualTo(200);
         } finally {
             slowColumn.complete(true);
         }

@@ -20,6 +20,12 @@ import java.util.Optional;
 /// @param <P> results
 public record BoundedOperation<V, Q, P>(GatherOperation<V, Q, P> general, boolean needsOneGroup)
         implements GatherOperation<GroupState, Q, P> {
+    private static final Outcome.Rejected BEHIND =
+            QueryFailure.permanent(
+                            Outcome.Code.REFUSED,
+                            "the query has found too many recent writes for one turn")
+                    .outcome();
+
     /// For any number of groups.
     public BoundedOperation(GatherOperation<V, Q, P> general) {
         this(general, /* needsOneGroup= */ false);
@@ -29,6 +35,17 @@ public record BoundedOperation<V, Q, P>(GatherOperation<V, Q, P> general, boolea
     public static QueryFailure exceeded() {
         return QueryFailure.permanent(
                 Outcome.Code.REFUSED, "the query is too long for the lane of its group");
+    }
+
+    /// Ends an attempt that has used its turn to catch up with recent writes. The next one
+    /// continues.
+    public static QueryFailure behind() {
+        return new QueryFailure(BEHIND);
+    }
+
+    /// Whether a failure is that of [#behind].
+    public static boolean isBehind(RuntimeException failure) {
+        return failure instanceof QueryFailure own && own.outcome().equals(BEHIND);
     }
 
     @Override
@@ -68,7 +85,10 @@ public record BoundedOperation<V, Q, P>(GatherOperation<V, Q, P> general, boolea
                     ? Optional.of(
                             general.run(general.viewType().cast(view), vshards, request, budget))
                     : Optional.empty();
-        } catch (RuntimeException _) {
+        } catch (RuntimeException failure) {
+            if (isBehind(failure)) {
+                throw failure;
+            }
             return Optional.empty();
         }
     }

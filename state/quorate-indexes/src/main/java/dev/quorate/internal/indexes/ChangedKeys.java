@@ -1,7 +1,6 @@
 package dev.quorate.internal.indexes;
 
 import dev.quorate.internal.query.BoundedOperation;
-import dev.quorate.internal.rows.keyspace.EntityName;
 import dev.quorate.types.GroupId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,11 +20,8 @@ final class ChangedKeys {
     /// With more memory in the entries of one index, its indexer is stuck.
     private static final long BYTES_MAX = 16 << 20;
 
-    /// @param position of its mark
-    private record Change(EntityName name, long position) {}
-
     private final int changedMax;
-    private final List<Change> changes = new ArrayList<>();
+    private final List<EntityWrite> changes = new ArrayList<>();
     private final Map<String, Follower<RecentTerms>> terms = new HashMap<>();
     private final Map<String, Follower<RecentDocuments>> documents = new HashMap<>();
 
@@ -34,6 +30,8 @@ final class ChangedKeys {
 
     /// It has all changes from this position on.
     private long firstPosition;
+
+    private long valueBytes;
 
     /// The entries of one index, for the changes since one of its states.
     final class Follower<R extends RecentEntries> {
@@ -51,7 +49,7 @@ final class ChangedKeys {
             this.entries = entries;
             this.since = since;
             type = index.table().type().name();
-            while (!isAtEnd() && change().position() < since.state().position()) {
+            while (!isAtEnd() && change().position < since.state().position()) {
                 next++;
             }
         }
@@ -60,16 +58,16 @@ final class ChangedKeys {
             return next == dropped + changes.size();
         }
 
-        private Change change() {
+        private EntityWrite change() {
             return changes.get((int) (next - dropped));
         }
 
         /// The next key that needs its entry; empty for none.
         Optional<String> pending() {
-            while (!isAtEnd() && !change().name().type().equals(type)) {
+            while (!isAtEnd() && !change().name.type().equals(type)) {
                 next++;
             }
-            return isAtEnd() ? Optional.empty() : Optional.of(change().name().name().toUtf8());
+            return isAtEnd() ? Optional.empty() : Optional.of(change().name.name().toUtf8());
         }
 
         /// Takes the entry of the key from [#pending], and returns the next one.
@@ -81,7 +79,7 @@ final class ChangedKeys {
             }
             next++;
             if (bytes > BYTES_MAX) {
-                forget(changes.getLast().position() + 1);
+                forget(changes.getLast().position + 1);
                 throw BoundedOperation.exceeded();
             }
             return pending();
@@ -94,11 +92,22 @@ final class ChangedKeys {
         this.changedMax = changedMax;
     }
 
-    void add(EntityName name, long position) {
-        changes.add(new Change(name, position));
+    /// @param bytesMax of the values that it keeps for the indexers
+    void add(ChangedValues.Change change, long position, long bytesMax) {
+        changes.add(
+                new EntityWrite(
+                        change.name(),
+                        position,
+                        valueBytes + change.bytes() > bytesMax ? null : change));
+        valueBytes += changes.getLast().bytes;
         if (changes.size() > changedMax) {
             forget(position + 1);
         }
+    }
+
+    /// The changes so far.
+    RecentWrites recent(List<ColumnIndex> indexes) {
+        return new RecentWrites(firstPosition, List.copyOf(changes), indexes);
     }
 
     /// Drops the changes before a position, and the entries that count on them.
@@ -108,8 +117,8 @@ final class ChangedKeys {
         }
         firstPosition = position;
         int count = 0;
-        while (count < changes.size() && changes.get(count).position() < position) {
-            count++;
+        while (count < changes.size() && changes.get(count).position < position) {
+            valueBytes -= changes.get(count++).bytes;
         }
         changes.subList(0, count).clear();
         dropped += count;

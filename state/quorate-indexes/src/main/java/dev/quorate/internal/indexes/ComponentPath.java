@@ -159,6 +159,10 @@ record ComponentPath(List<Map<Class<?>, Method>> steps, Set<Class<?>> types, Set
     }
 
     /// The component; null if it is null, empty, or missing in this variant.
+    boolean isInRecords() {
+        return steps.stream().allMatch(step -> step.keySet().stream().allMatch(Class::isRecord));
+    }
+
     @Override
     public @Nullable Object in(Object root) {
         Object value = root;

@@ -63,6 +63,10 @@ public final class HostedTables implements TableHost {
         return byTable.getOrDefault(asked.name(), List.of());
     }
 
+    int replicaCount() {
+        return replicas.size();
+    }
+
     List<String> tablesOf(String type) {
         return byType.getOrDefault(type, List.of());
     }

@@ -50,16 +50,25 @@ public interface IndexEnvironment {
     /// @param commitNanos between two commits
     /// @param changedMax a query that finds more changed keys does not use the index
     /// @param laneUnits the work of a bounded query in one group, counted in terms
+    /// @param cacheBytes the memory of all [TermCache]s of a node, and that of its [EntityWrite]s
     record Pace(
             int stepRows,
             int lagMarks,
             long lagNanos,
             long commitNanos,
             int changedMax,
-            int laneUnits) {
+            int laneUnits,
+            long cacheBytes) {
         /// The pace of a real node.
         public static final Pace REAL =
-                new Pace(8_192, 256, 1_000_000_000L, 10_000_000_000L, 32_768, 4_096);
+                new Pace(
+                        8_192,
+                        256,
+                        1_000_000_000L,
+                        10_000_000_000L,
+                        32_768,
+                        4_096,
+                        Runtime.getRuntime().maxMemory() / 32);
     }
 
     /// Ends the threads, after the tasks that are due.

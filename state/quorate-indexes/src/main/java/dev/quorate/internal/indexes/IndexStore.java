@@ -40,6 +40,13 @@ interface IndexStore extends AutoCloseable {
     /// Like [#update], for an entry that may be right.
     void renew(ColumnIndex index, String key, ColumnIndex.@Nullable Entry entry) throws IOException;
 
+    /// Like [#update], for a key that has one of these two entries.
+    default void replace(
+            ColumnIndex index, String key, ColumnIndex.Entry old, ColumnIndex.Entry next)
+            throws IOException {
+        update(index, key, next);
+    }
+
     /// Work that each of several threads should do after they have all made updates.
     default void flushBuffer() throws IOException {}
 

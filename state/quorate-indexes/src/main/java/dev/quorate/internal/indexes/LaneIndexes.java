@@ -24,6 +24,9 @@ final class LaneIndexes extends IndexedView {
     private static final int BYTES_PER_UNIT = 256;
     private static final int SCAN_UNITS = 16;
 
+    /// What deriving the entry of a changed key costs. That work has a count of its own.
+    private static final int CHANGE_UNITS = 16;
+
     private final LaneRows lane;
     private final Replica replica;
     private long unitsLeft;
@@ -38,7 +41,7 @@ final class LaneIndexes extends IndexedView {
         this.lane = lane;
         this.replica = replica;
         unitsLeft = replica.pace().laneUnits();
-        changesLeft = replica.pace().laneUnits() / 2;
+        changesLeft = replica.pace().laneUnits() / CHANGE_UNITS;
     }
 
     static long costOf(@Nullable StoredRow row) {
@@ -65,7 +68,7 @@ final class LaneIndexes extends IndexedView {
         StoredTable stored = new StoredTable(index.table(), rows);
         for (Optional<String> next = onLane(follower::pending); next.isPresent(); ) {
             if (--changesLeft < 0) {
-                throw BoundedOperation.exceeded(); // the next query continues
+                throw BoundedOperation.behind();
             }
             String key = next.get();
             ColumnIndex.Entry entry = index.entryOf(stored.entity(key), replica.unfit().recorder());
@@ -84,7 +87,14 @@ final class LaneIndexes extends IndexedView {
                 pinned.unfit().contains(index.field()) || onLane(recent::hasUnfit),
                 (from, to, max) -> {
                     List<RecentTerms.Term> found =
-                            onLane(() -> recent.read(replica.terms()::scanOnLane, from, to, max));
+                            onLane(() ->
+                                    recent.read(
+                                            (start, end, visitor) ->
+                                                    replica.terms()
+                                                            .scanOnLane(start, end, max, visitor),
+                                            from,
+                                            to,
+                                            max));
                     spend(SCAN_UNITS + found.size());
                     if (!pinned.isIntact()) {
                         throw BoundedOperation.exceeded();

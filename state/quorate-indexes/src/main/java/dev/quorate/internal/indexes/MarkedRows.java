@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 /// The rows of a replica at one moment, with their marks.
 ///
 /// @param lastWrite of the engine, which has all of these rows
-record MarkedRows(FrozenRows frozen, KeyMarks.Frozen marks, long lastWrite) {
+record MarkedRows(FrozenRows frozen, KeyMarks.Frozen marks, long lastWrite, RecentWrites recent) {
     /// Of rows that were frozen just now.
-    MarkedRows(FrozenRows frozen, KeyMarks.Frozen marks) {
-        this(frozen, marks, frozen.engine().engine().lastWrite());
+    MarkedRows(FrozenRows frozen, KeyMarks.Frozen marks, RecentWrites recent) {
+        this(frozen, marks, frozen.engine().engine().lastWrite(), recent);
     }
 
     /// The keys that have changed since a position, by type; null if they are more than `max`.

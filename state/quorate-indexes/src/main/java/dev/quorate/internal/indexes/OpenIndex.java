@@ -7,6 +7,7 @@ import dev.quorate.types.VShardId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,12 +16,18 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 
 /// The indexes in one store of a replica, and the steps that bring them up to its rows (ADR 103).
 /// One thread uses it at a time.
 final class OpenIndex implements AutoCloseable {
     private static final long STEP_BYTES = 8 << 20;
     private static final int PAGES_PER_THREAD = 4;
+
+    /// Consecutive lookups in this order share the upper levels of the stores' trees.
+    private static final Comparator<EntityName> STORED_ORDER =
+            Comparator.comparingInt((EntityName name) -> name.slot() / KeySlot.PER_VSHARD)
+                    .thenComparing(EntityName::name);
 
     final IndexStore store;
 
@@ -182,21 +189,48 @@ final class OpenIndex implements AutoCloseable {
                                     changed.addAll(names);
                                     return changed.size() < stepRows;
                                 });
-        for (EntityName name : changed) {
-            String key = name.name().toUtf8();
-            StoredRow row = null;
-            boolean isRead = false;
-            for (ColumnIndex index : indexes) {
-                // the build finds later vShards as they are then
-                if (index.table().type().name().equals(name.type())
-                        && name.slot() / KeySlot.PER_VSHARD <= progressOf(index).vshards()) {
-                    row = isRead ? row : new StoredTable(index.table(), rows.frozen()).entity(key);
-                    isRead = true;
-                    store.renew(index, key, index.entryOf(row, unfit));
-                }
-            }
+        BiFunction<EntityName, ColumnIndex, EntityWrite.Effect> effects =
+                rows.recent().since(position);
+        for (EntityName name : changed.stream().sorted(STORED_ORDER).toList()) {
+            renew(name, rows, effects);
         }
         position = reached;
+    }
+
+    private void renew(
+            EntityName name,
+            MarkedRows rows,
+            BiFunction<EntityName, ColumnIndex, EntityWrite.Effect> effects)
+            throws IOException {
+        String key = name.name().toUtf8();
+        StoredRow row = null;
+        boolean isRead = false;
+        for (ColumnIndex index : indexes) {
+            // the build finds later vShards as they are then
+            if (!index.table().type().name().equals(name.type())
+                    || name.slot() / KeySlot.PER_VSHARD > progressOf(index).vshards()) {
+                continue;
+            }
+            EntityWrite.Effect effect = effects.apply(name, index);
+            if (effect instanceof EntityWrite.Kept) {
+                continue;
+            }
+            row = isRead ? row : new StoredTable(index.table(), rows.frozen()).entity(key);
+            isRead = true;
+            if (effect instanceof EntityWrite.Replaced write
+                    && row != null
+                    && row.head().equals(write.written())
+                    && isCompared(index)) {
+                store.replace(index, key, write.old(), write.next());
+            } else {
+                store.renew(index, key, index.entryOf(row, unfit));
+            }
+        }
+    }
+
+    /// Whether the running program has derived or compared all its entries.
+    private boolean isCompared(ColumnIndex index) {
+        return progressOf(index).isReady() && progressOf(Pass.AUDIT, index).isReady();
     }
 
     private IndexState.Progress progressOf(ColumnIndex index) {

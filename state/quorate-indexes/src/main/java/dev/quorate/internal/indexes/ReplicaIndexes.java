@@ -6,7 +6,6 @@ import dev.quorate.internal.entities.GroupTables;
 import dev.quorate.internal.entities.LaneRows;
 import dev.quorate.internal.entity.wire.TableReport;
 import dev.quorate.internal.machine.GoneBack;
-import dev.quorate.internal.rows.keyspace.EntityName;
 import dev.quorate.internal.rows.keyspace.KeyMarks;
 import dev.quorate.internal.rows.machine.FrozenRows;
 import dev.quorate.types.GroupId;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +29,7 @@ final class ReplicaIndexes {
     private final List<ColumnIndex> indexes;
     private final Set<String> types;
     private final UnfitValues unfit;
+    private final IntSupplier replicas;
     private final KeyMarks marks;
     private final TermRows terms;
 
@@ -37,6 +38,7 @@ final class ReplicaIndexes {
 
     private ChangedKeys changed;
     private boolean isClosed;
+    private volatile int share = 1;
     private volatile long readyNanos;
 
     /// An indexer, and the last rows that it has got.
@@ -52,20 +54,23 @@ final class ReplicaIndexes {
     }
 
     /// @param indexes at least one
+    /// @param replicas how many share the memory of this node
     ReplicaIndexes(
             GroupId group,
             GroupTables.Source machine,
             IndexEnvironment environment,
             List<ColumnIndex> indexes,
             UnfitValues unfit,
-            BooleanSupplier isDiskLow) {
+            BooleanSupplier isDiskLow,
+            IntSupplier replicas) {
         this.machine = machine;
         this.environment = environment;
         this.indexes = indexes;
         this.unfit = unfit;
+        this.replicas = replicas;
         types = indexes.stream().map(one -> one.table().type().name()).collect(Collectors.toSet());
         marks = machine.mark(types);
-        terms = new TermRows(group, machine.engine());
+        terms = new TermRows(group, machine.engine(), this::memoryBytes);
         changed = new ChangedKeys(marks.openRow(), environment.pace().changedMax());
         for (boolean isOrdered : List.of(true, false)) {
             List<ColumnIndex> own =
@@ -100,6 +105,12 @@ final class ReplicaIndexes {
         return feeds.stream().map(feed -> feed.indexer).toList();
     }
 
+    /// See [GroupTables#share].
+    void share(int groups) {
+        share = groups;
+        feeds.forEach(feed -> feed.indexer.share(groups));
+    }
+
     private Feed feedOf(ColumnIndex index) {
         return index.isOrdered() ? feeds.getFirst() : feeds.getLast();
     }
@@ -107,7 +118,8 @@ final class ReplicaIndexes {
     private void offer(Feed feed) {
         feed.offeredNanos = environment.nanos();
         try {
-            MarkedRows rows = new MarkedRows(machine.freeze(), marks.freeze());
+            MarkedRows rows =
+                    new MarkedRows(machine.freeze(), marks.freeze(), changed.recent(indexes));
             feed.offeredMarks = marks.count();
             feed.offered = rows.marks();
             feed.indexer.offer(rows);
@@ -130,10 +142,15 @@ final class ReplicaIndexes {
     }
 
     /// An entity gets another value, and has its mark.
-    void replacing(EntityName name) {
-        if (types.contains(name.type())) {
-            changed.add(name, marks.openRow());
+    void replacing(ChangedValues.Change change) {
+        if (types.contains(change.name().type())) {
+            changed.add(change, marks.openRow(), memoryBytes());
         }
+    }
+
+    /// This replica's part of [IndexEnvironment.Pace#cacheBytes]. Any thread.
+    private long memoryBytes() {
+        return environment.pace().cacheBytes() * share / Math.max(share, replicas.getAsInt());
     }
 
     /// A batch has ended.
@@ -174,7 +191,7 @@ final class ReplicaIndexes {
     FrozenIndexes view(FrozenRows rows, IndexedView.Pins pins) {
         FrozenIndexes view =
                 new FrozenIndexes(
-                        new MarkedRows(rows, marks.freeze()),
+                        new MarkedRows(rows, marks.freeze(), RecentWrites.NONE),
                         pins,
                         unfit,
                         environment.pace().changedMax());

@@ -57,7 +57,13 @@ final class ReplicaTables implements GroupTables {
                 environment == null || host.indexes.isEmpty()
                         ? null
                         : new ReplicaIndexes(
-                                group, machine, environment, host.indexes, unfit, isDiskLow);
+                                group,
+                                machine,
+                                environment,
+                                host.indexes,
+                                unfit,
+                                isDiskLow,
+                                host::replicaCount);
     }
 
     /// Any thread.
@@ -67,11 +73,12 @@ final class ReplicaTables implements GroupTables {
 
     @Override
     public void replacing(EntityName name, EntityHead old, EntityHead next) {
-        if (indexes != null) {
-            indexes.replacing(name);
-        }
         if (!host.tablesOf(name.type()).isEmpty()) {
-            values.add(new ChangedValues.Change(name, old, next));
+            ChangedValues.Change change = new ChangedValues.Change(name, old, next);
+            values.add(change);
+            if (indexes != null) {
+                indexes.replacing(change);
+            }
         }
     }
 
@@ -119,7 +126,9 @@ final class ReplicaTables implements GroupTables {
 
     @Override
     public void share(int groups) {
-        indexers().forEach(one -> one.share(groups));
+        if (indexes != null) {
+            indexes.share(groups);
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.quorate.internal.indexes;
 
 import dev.quorate.api.UnknownCommand;
+import dev.quorate.internal.json.ReadBack;
 import dev.quorate.internal.rows.keyspace.EntityHead;
 import dev.quorate.internal.tables.ComponentValues;
 import dev.quorate.tables.Column;
@@ -26,6 +27,7 @@ final class StoredRow implements TableRow {
     private final @Nullable Bytes elementKey;
     private final @Nullable Bytes encoded;
     private @Nullable Object value;
+    private boolean isExact;
 
     /// Why the value cannot be decoded; null if that has not failed.
     private @Nullable String unreadable;
@@ -50,6 +52,11 @@ final class StoredRow implements TableRow {
 
     EntityHead head() {
         return head;
+    }
+
+    /// See [ReadBack.Result#isExact]; false until a column is read.
+    boolean isExact() {
+        return isExact;
     }
 
     int bytes() {
@@ -81,6 +88,17 @@ final class StoredRow implements TableRow {
         return null;
     }
 
+    /// Whether a declared column certainly has the same value in another row.
+    boolean hasSame(Column column, StoredRow other) {
+        try {
+            return Objects.deepEquals(
+                    table.component(column, this::decodedKey, this::decoded),
+                    table.component(column, other::decodedKey, other::decoded));
+        } catch (InvalidInput | UnknownCommand | StackOverflowError _) {
+            return false; // reading the column reports it
+        }
+    }
+
     private Object decodedKey() {
         return Objects.requireNonNull(table.collection())
                 .keys()
@@ -97,7 +115,9 @@ final class StoredRow implements TableRow {
                 throw new UnknownCommand(
                         "it needs version " + head.version() + " of " + table.type());
             }
-            value = encoded == null ? table.type().initial().get() : table.<Object>decode(encoded);
+            ReadBack.Result read = encoded == null ? null : table.read(encoded);
+            value = read == null ? table.type().initial().get() : read.<Object>value();
+            isExact = read != null && read.isExact();
         }
         return value;
     }

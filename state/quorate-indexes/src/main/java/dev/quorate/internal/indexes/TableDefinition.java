@@ -5,6 +5,7 @@ import dev.quorate.entity.EntityException;
 import dev.quorate.entity.Sorted;
 import dev.quorate.internal.entity.EntityType;
 import dev.quorate.internal.entity.StoredType;
+import dev.quorate.internal.json.ReadBack;
 import dev.quorate.internal.tables.ComponentValues;
 import dev.quorate.internal.tables.EntitySource;
 import dev.quorate.internal.types.Hash64;
@@ -81,7 +82,11 @@ public record TableDefinition(
     @SuppressWarnings(
             "TypeParameterUnusedInFormals") // the signatures of EntityTable ensure the types
     public <T> T decode(Bytes stored) {
-        return type.read(collection == null ? "" : collection.declared().name(), stored).value();
+        return read(stored).value();
+    }
+
+    ReadBack.Result read(Bytes stored) {
+        return type.read(collectionName(), stored);
     }
 
     /// Like [#decode], but it takes the value that the source of a row has decoded already.
@@ -281,7 +286,12 @@ public record TableDefinition(
         return content != null && ComponentValues.dropsNanos(column, content.shown());
     }
 
-    /// Names a column for people.
+    /// Names a column for people. Whether a column shows a component of records, and not the result
+    /// of a getter or a function.
+    boolean isStored(Column column) {
+        return contents.get(column.name()) instanceof ComponentPath path && path.isInRecords();
+    }
+
     String nameOf(Column column) {
         return declared.name() + "." + column.name();
     }

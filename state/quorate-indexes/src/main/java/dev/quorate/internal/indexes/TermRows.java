@@ -12,6 +12,7 @@ import dev.quorate.types.GroupId;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
@@ -34,14 +35,19 @@ final class TermRows implements RowSource {
     /// is synchronized on `ranges`.
     private final RemovedRanges ranges;
 
+    /// Guarded like `ranges`, from which it reads.
+    private final TermCache cache;
+
     private boolean isClosed;
     private volatile long removals;
 
-    TermRows(GroupId group, EngineReference reference) {
+    /// @param cacheBytes the memory for rows that queries have read
+    TermRows(GroupId group, EngineReference reference, LongSupplier cacheBytes) {
         this.group = group;
         this.reference = reference;
         engine = reference.engine();
         ranges = new RemovedRanges(engine);
+        cache = new TermCache(ranges, cacheBytes);
     }
 
     private <T extends @Nullable Object> T whileOpen(Supplier<T> access) {
@@ -79,10 +85,18 @@ final class TermRows implements RowSource {
                 });
     }
 
-    /// Like [#scan], on the lane.
-    void scanOnLane(Bytes from, Bytes to, Engine.Visitor visitor) {
+    /// Like [#scan], on the lane; see [TermCache#scan].
+    void scanOnLane(Bytes from, Bytes to, int expected, Engine.Visitor visitor) {
         synchronized (ranges) {
-            ranges.scan(from, to, visitor);
+            cache.scan(from, to, expected, visitor);
+        }
+    }
+
+    /// Rows may have changed without [#write], as when the engine has lost writes.
+    void forget() {
+        synchronized (ranges) {
+            ranges.clear();
+            cache.clear();
         }
     }
 
@@ -113,7 +127,11 @@ final class TermRows implements RowSource {
     long write(WriteSet set) {
         long number = whileOpen(() -> engine.write(set));
         synchronized (ranges) {
-            set.rows().forEach((row, value) -> ranges.changed(row, value.isPresent()));
+            set.rows()
+                    .forEach((row, value) -> {
+                        ranges.changed(row, value.isPresent());
+                        cache.changed(row, value.orElse(null));
+                    });
         }
         return number;
     }
@@ -124,6 +142,7 @@ final class TermRows implements RowSource {
                 whileOpen(() ->
                         engine.removeRange(
                                 prefix, IndexTerm.rowBehind(new BytesRef(prefix.toByteArray()))));
+        forget();
     }
 
     /// Removes all indexes, if there are any.
@@ -134,6 +153,7 @@ final class TermRows implements RowSource {
             var _ =
                     whileOpen(
                             () -> engine.removeRange(Rows.indexes(group), Rows.generations(group)));
+            forget();
         }
     }
 

@@ -7,6 +7,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,6 +47,7 @@ final class TermStore implements IndexStore {
         this.rows = rows;
         indexes.forEach(one -> layouts.put(one.field(), new TermLayout(rows.group, one)));
         lastWrite = rows.lastWrite();
+        rows.forget();
         encodedState = Objects.requireNonNullElse(rows.get(Rows.indexes(rows.group)), Bytes.EMPTY);
         Map<String, String> data = new TreeMap<>();
         for (BytesReader in = new BytesReader(encodedState); in.hasMore(); ) {
@@ -118,16 +120,29 @@ final class TermStore implements IndexStore {
     @Override
     public void update(ColumnIndex index, String key, ColumnIndex.@Nullable Entry entry) {
         TermLayout layout = Objects.requireNonNull(layouts.get(index.field()));
-        Bytes row = layout.entry(key);
-        Bytes old = rows.get(row);
+        Bytes old = rows.get(layout.entry(key));
         if (old == null ? entry == null : entry != null && entry.hash() == TermLayout.hashIn(old)) {
             return;
         }
+        write(layout, key, old == null ? List.of() : layout.rowsIn(old), entry);
+    }
+
+    @Override
+    public void replace(
+            ColumnIndex index, String key, ColumnIndex.Entry old, ColumnIndex.Entry next) {
+        TermLayout layout = Objects.requireNonNull(layouts.get(index.field()));
+        write(layout, key, layout.rowsOf(key, old).keySet(), next);
+    }
+
+    private void write(
+            TermLayout layout,
+            String key,
+            Collection<Bytes> oldTerms,
+            ColumnIndex.@Nullable Entry entry) {
+        Bytes row = layout.entry(key);
         Map<Bytes, Optional<Bytes>> changes = new LinkedHashMap<>();
         changes.put(row, Optional.empty());
-        if (old != null) {
-            layout.rowsIn(old).forEach(term -> changes.put(term, Optional.empty()));
-        }
+        oldTerms.forEach(term -> changes.put(term, Optional.empty()));
         if (entry != null) {
             Map<Bytes, Bytes> terms = layout.rowsOf(key, entry);
             terms.forEach((term, value) -> changes.put(term, Optional.of(value)));

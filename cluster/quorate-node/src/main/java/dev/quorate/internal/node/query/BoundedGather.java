@@ -63,7 +63,7 @@ public final class BoundedGather<Q, P> {
         if (group != null
                 && group.replicas().contains(view.self())
                 && host.scheduler().nanos() - host.directFromNanos >= 0) {
-            switch (new DirectRead<>(host, options, operation, request).run(group.id(), limit)) {
+            switch (readDirectly(group.id())) {
                 case DirectRead.Read<P>(Gathered.Complete<P> result, boolean isSettled) -> {
                     if (isSettled || !needsOneMoment()) {
                         host.count(QueryHost.Event.QUERY, 1);
@@ -71,7 +71,7 @@ public final class BoundedGather<Q, P> {
                         return Optional.of(result);
                     }
                 }
-                case DirectRead.Exceeded<P> _ -> {
+                case DirectRead.Exceeded<P> _, DirectRead.Behind<P> _ -> {
                     return Optional.empty();
                 }
                 case DirectRead.Unanswered<P> _ -> {
@@ -83,6 +83,17 @@ public final class BoundedGather<Q, P> {
         return ClusterFeature.SMALL_QUERIES.isIn(host.metadata().version())
                 ? scatter()
                 : Optional.empty();
+    }
+
+    /// With views, each query after a burst of writes would derive all their entries again (rule
+    /// P2).
+    private DirectRead.Ending<P> readDirectly(GroupId group) {
+        long endNanos = host.scheduler().nanos() + limit.toNanos();
+        DirectRead.Ending<P> ending;
+        do {
+            ending = new DirectRead<>(host, options, operation, request).run(group, limit);
+        } while (ending instanceof DirectRead.Behind && host.scheduler().nanos() - endNanos < 0);
+        return ending;
     }
 
     private boolean needsOneMoment() {

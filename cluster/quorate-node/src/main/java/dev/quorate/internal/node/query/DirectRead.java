@@ -28,6 +28,7 @@ final class DirectRead<Q, P> {
     private final Q request;
     private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     private volatile @Nullable Served<P> served;
+    private volatile boolean isBehind;
 
     /// Stays set if the run is detached from the lane. It would be as slow again.
     private volatile boolean isRunning;
@@ -42,6 +43,9 @@ final class DirectRead<Q, P> {
 
     /// The replica cannot run the operation on its lane, or lacks some of the vShards.
     record Exceeded<P>() implements Ending<P> {}
+
+    /// See [BoundedOperation#behind].
+    record Behind<P>() implements Ending<P> {}
 
     /// The replica has not confirmed the read in time.
     record Unanswered<P>() implements Ending<P> {}
@@ -65,7 +69,7 @@ final class DirectRead<Q, P> {
         if (own == null
                 || applied.result().isEmpty()
                 || applied.stampMicros() < options.notBeforeMicros(options.vshards)) {
-            return new Exceeded<>();
+            return isBehind ? new Behind<>() : new Exceeded<>();
         }
         Receipt.Part part =
                 new Receipt.Part(
@@ -98,6 +102,7 @@ final class DirectRead<Q, P> {
     /// Runs it on the lane, perhaps again.
     void read(GroupState state, VShardSet mask) {
         served = null;
+        isBehind = false;
         if (isRunning || outcome.isDone() || !mask.containsAll(options.vshards)) {
             return;
         }
@@ -106,8 +111,8 @@ final class DirectRead<Q, P> {
         isRunning = true;
         try {
             served = new Served<>(operation.run(state, mask, request, budget), budget.scans);
-        } catch (QueryFailure _) {
-            // the general operation follows
+        } catch (QueryFailure failure) {
+            isBehind = BoundedOperation.isBehind(failure);
         }
         isRunning = false;
     }

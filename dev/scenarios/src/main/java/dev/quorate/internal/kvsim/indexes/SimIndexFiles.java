@@ -60,13 +60,15 @@ public final class SimIndexFiles {
     }
 
     private static IndexEnvironment.Pace anyPace(Prng random) {
+        int stepRows = random.pick(List.of(2, 8, 1_000));
         return new IndexEnvironment.Pace(
-                random.pick(List.of(2, 8, 1_000)),
+                stepRows,
                 random.pick(List.of(1, 4, 100)),
                 random.pick(List.of(40, 300)) * MILLISECOND,
                 random.pick(List.of(50, 400)) * MILLISECOND,
                 random.pick(List.of(6, 1_000, 1_000)),
-                random.pick(List.of(200, 4_096, 4_096)));
+                random.pick(List.of(200, 4_096, 4_096)),
+                2_000L * stepRows);
     }
 
     /// The environment of a process that starts.

@@ -32,6 +32,7 @@ final class QueryCosts {
     private static final int TENANTS = 4;
     private static final int EACH = 40;
     private static final int PAGE_ROWS = 5;
+    private static final int BURST_WRITES = 300;
 
     record Ticket(String tenant, String state, long changed, String text) {}
 
@@ -121,6 +122,7 @@ final class QueryCosts {
                                     put(client, number);
                                     show(screen);
                                 }));
+                program.run(client -> showAfterBursts(client, screen));
                 // the indexes take these writes, and commit
                 program.cluster.simulation().run(Duration.ofSeconds(2));
                 program.run(_ -> show(screen));
@@ -137,6 +139,14 @@ final class QueryCosts {
             return calls.results;
         } finally {
             program.close();
+        }
+    }
+
+    /// Each has more writes than a query examines in one turn. The indexes may take a part of some.
+    private void showAfterBursts(EntitySimulation.Client client, Screen screen) {
+        for (int burst = 0; burst < 2; burst++) {
+            IntStream.range(0, BURST_WRITES).forEach(i -> put(client, EACH + i % EACH));
+            show(screen);
         }
     }
 

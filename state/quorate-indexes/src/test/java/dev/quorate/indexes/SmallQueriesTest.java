@@ -46,6 +46,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("always")
 class SmallQueriesTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final int WRITES_IN_PROGRESS = 500;
     private static final Instant NOON = Instant.parse("2026-03-31T12:00:00Z");
 
     record Order(
@@ -148,8 +150,8 @@ class SmallQueriesTest {
                         node.entity(ORDER, one.getKey())
                                 .withDeadline(LIMIT)
                                 .askAsync(new Put(one.getValue())))
-                .toList()
-                .forEach(CompletableFuture::join);
+                .gather(Gatherers.windowFixed(WRITES_IN_PROGRESS))
+                .forEach(window -> window.forEach(CompletableFuture::join));
     }
 
     private void fill(String shop, int count, String text) {

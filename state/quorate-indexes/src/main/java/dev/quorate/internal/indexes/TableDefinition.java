@@ -286,12 +286,12 @@ public record TableDefinition(
         return content != null && ComponentValues.dropsNanos(column, content.shown());
     }
 
-    /// Names a column for people. Whether a column shows a component of records, and not the result
-    /// of a getter or a function.
+    /// Whether a column shows a component of records, and not the result of a getter or a function.
     boolean isStored(Column column) {
         return contents.get(column.name()) instanceof ComponentPath path && path.isInRecords();
     }
 
+    /// Names a column for people.
     String nameOf(Column column) {
         return declared.name() + "." + column.name();
     }

@@ -27,6 +27,10 @@ final class InspectionRunner {
 
     private static final int STEPS_PER_SECOND_MIN = 100;
 
+    /// While the group serves requests, a digest takes one in so many parts of the lane's time. The
+    /// rate alone does not limit that: small rows and indexes cost much time for few bytes.
+    private static final int BUSY_DIVISOR = 10;
+
     private final CheckResources resources;
     private final ScanPace pace;
     private final Completions completions;
@@ -34,6 +38,7 @@ final class InspectionRunner {
     private long nowNanos;
     private long steppedNanos;
     private long pauseNanos;
+    private boolean hasServed;
 
     InspectionRunner(CheckResources resources, ScanPace pace, Completions completions) {
         this.pace = pace;
@@ -44,6 +49,11 @@ final class InspectionRunner {
     /// Sets the time of the following calls.
     void at(Moment now) {
         nowNanos = now.nanos();
+    }
+
+    /// The worker has had entries or a query.
+    void served() {
+        hasServed = true;
     }
 
     /// @param machine null if the group's machine is not open
@@ -93,9 +103,14 @@ final class InspectionRunner {
             return pauseNanos - (nowNanos - steppedNanos);
         }
         long rate = resources.bytesPerSecond();
+        long beganNanos = resources.nanos().getAsLong();
         long bytes = asked.getFirst().step(Math.clamp(rate / STEPS_PER_SECOND_MIN, 1, STEP_BYTES));
         steppedNanos = nowNanos;
-        pauseNanos = pace.pauseAfter(nowNanos, Math.max(1, (long) (bytes * 1e9 / (double) rate)));
+        long byRateNanos = Math.max(1, (long) (bytes * 1e9 / (double) rate));
+        long byLoadNanos =
+                hasServed ? BUSY_DIVISOR * (resources.nanos().getAsLong() - beganNanos) : 0;
+        hasServed = false;
+        pauseNanos = pace.pauseAfter(nowNanos, Math.max(byRateNanos, byLoadNanos));
         return pauseNanos;
     }
 }

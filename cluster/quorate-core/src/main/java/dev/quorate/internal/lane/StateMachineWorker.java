@@ -141,6 +141,9 @@ public final class StateMachineWorker implements LaneWorker<ForStateMachine> {
         }
         stopDamaged();
         ForStateMachine effect = queue.poll();
+        if (effect instanceof Apply || effect instanceof Query) {
+            inspections.served();
+        }
         if (effect != null) {
             execute(effect, queue);
         }

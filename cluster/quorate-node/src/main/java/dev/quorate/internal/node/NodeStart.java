@@ -283,7 +283,8 @@ public final class NodeStart {
                         factory,
                         snapshots,
                         states,
-                        new CheckResources(config.checkBytesPerSecond(), replaced),
+                        new CheckResources(
+                                config.checkBytesPerSecond(), replaced, System::nanoTime),
                         config.apply().lanes(),
                         config.apply().flushEvery(),
                         mailbox::postResult,

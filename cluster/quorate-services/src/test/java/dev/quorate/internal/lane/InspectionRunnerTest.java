@@ -134,6 +134,19 @@ class InspectionRunnerTest {
     }
 
     @Test
+    void aScanTakesATenthOfABusyLaneAndAllOfAnIdleOne() {
+        for (Inspected replica : List.of(one, other)) {
+            replica.apply(add(1, "a", 1), add(2, "b", 1), add(3, "c", 1), compare(4));
+            replica.stepNanos = Duration.ofSeconds(1).toNanos();
+            replica.ask(new AskState(4));
+        }
+        one.runner.served();
+
+        assertThat(one.runner.advance()).isEqualTo(10 * one.stepNanos);
+        assertThat(other.runner.advance()).isLessThan(other.stepNanos);
+    }
+
+    @Test
     void aViewThatNoLeaderAsksForIsClosedUnread() {
         assertThat(one.ask(new AskState(1))).isEqualTo(Stage.BEHIND);
         one.apply(compare(1));
@@ -171,7 +184,10 @@ class InspectionRunnerTest {
         private final List<NodeInput> posted = new ArrayList<>();
         private final InspectionRunner runner =
                 new InspectionRunner(
-                        new CheckResources(RATE, CheckResources.WITHOUT_FILES.replaced()),
+                        new CheckResources(
+                                RATE,
+                                CheckResources.WITHOUT_FILES.replaced(),
+                                () -> this.clockNanos += this.stepNanos),
                         new ScanPace(),
                         posted::add);
         private final OpenMachine open =
@@ -184,6 +200,8 @@ class InspectionRunnerTest {
                         LogPosition.ZERO,
                         0);
         private long nanos;
+        private long clockNanos;
+        private long stepNanos;
 
         void apply(Entry... entries) {
             open.apply(List.of(new NodeEffect.Apply(G1, List.of(entries))), posted::add);

@@ -78,7 +78,7 @@ public final class SimLanes {
                         factory,
                         snapshots,
                         node.world().savesStates ? storage.states : StateStore.NONE,
-                        new CheckResources(CHECK_BYTES_PER_SECOND, storage.replaced),
+                        new CheckResources(CHECK_BYTES_PER_SECOND, storage.replaced, () -> 0),
                         this::post,
                         log,
                         flushNanos,

@@ -88,6 +88,7 @@
     <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <spring-session.version>4.2.0</spring-session.version>
+    <sqlite.version>3.54.1.0</sqlite.version>
     <tpch.version>1.4</tpch.version>
     <!-- flags every JVM of ours runs with: native QUIC and RocksDB need native access -->
     <jvm.native>--enable-native-access=ALL-UNNAMED</jvm.native>
@@ -179,6 +180,7 @@
         </exclusions>
       </dependency>
       <dependency><groupId>com.google.jimfs</groupId><artifactId>jimfs</artifactId><version>${jimfs.version}</version></dependency>
+      <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>${jedis.version}</version></dependency>
       <dependency><groupId>io.lettuce</groupId><artifactId>lettuce-core</artifactId><version>${lettuce.version}</version></dependency>

@@ -16,6 +16,7 @@ module dev.quorate.core {
             dev.quorate.kv,
             dev.quorate.node,
             dev.quorate.rows,
+            dev.quorate.sim,
             dev.quorate.tables;
     exports dev.quorate.internal.boundary to
             dev.quorate.entities,
@@ -47,6 +48,7 @@ module dev.quorate.core {
             dev.quorate.node,
             dev.quorate.transport;
     exports dev.quorate.internal.feed to
+            dev.quorate.kvsim,
             dev.quorate.node,
             dev.quorate.sim;
     exports dev.quorate.internal.lane to
@@ -66,6 +68,7 @@ module dev.quorate.core {
             dev.quorate.backup,
             dev.quorate.entities,
             dev.quorate.kv,
+            dev.quorate.kvsim,
             dev.quorate.listener,
             dev.quorate.node,
             dev.quorate.sim,
@@ -155,6 +158,7 @@ module dev.quorate.core {
             dev.quorate.kv,
             dev.quorate.kvsim,
             dev.quorate.node,
+            dev.quorate.rows,
             dev.quorate.sim,
             dev.quorate.tables;
     exports dev.quorate.internal.wire to

@@ -76,10 +76,13 @@ module dev.quorate.node {
             dev.quorate.kv,
             dev.quorate.listener,
             quorate.app;
+    exports dev.quorate.internal.node.coordination to
+            dev.quorate.kvsim;
     exports dev.quorate.internal.node.directory to
             dev.quorate.admin,
             dev.quorate.entities,
             dev.quorate.listener,
+            dev.quorate.rows,
             quorate.app;
     exports dev.quorate.internal.node.formation to
             quorate.app;

@@ -18,6 +18,7 @@ module dev.quorate.storage {
             dev.quorate.admin,
             dev.quorate.backup,
             dev.quorate.entities,
+            dev.quorate.kvsim,
             dev.quorate.node,
             dev.quorate.rows,
             dev.quorate.transport,

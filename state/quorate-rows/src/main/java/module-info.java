@@ -1,12 +1,15 @@
 import org.jspecify.annotations.NullMarked;
 
-/// Replicated rows in RocksDB or memory. It has no API.
+/// Replicated rows in RocksDB or memory. Its API lets an application bring its own storage engine.
 @NullMarked
 module dev.quorate.rows {
     requires transitive dev.quorate.backup;
     requires org.slf4j;
     requires rocksdbjni;
 
+    exports dev.quorate.engine;
+    exports dev.quorate.internal.rows.adapter to
+            dev.quorate.kvsim;
     exports dev.quorate.internal.rows.engine to
             dev.quorate.entities,
             dev.quorate.indexes,

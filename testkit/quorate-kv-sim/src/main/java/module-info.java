@@ -1,6 +1,6 @@
 import org.jspecify.annotations.NullMarked;
 
-/// The test kit for entities.
+/// The test kit for entities and storage engines.
 @NullMarked
 module dev.quorate.kvsim {
     requires transitive dev.quorate.entities;

@@ -104,23 +104,4 @@ class ExamplesIT {
                     .endsWith("job" + round);
         });
     }
-
-    @Test
-    void noRowHasADroppedColumn() throws Exception {
-        start(SqlDatabase.class);
-        assertThat(nodes.get(1).executeOnce("insert people ada"))
-                .isEqualTo("failed: there is no table people");
-        nodes.get(0).execute("create people name age old0 old1 old2 old3");
-        nodes.get(0).execute("create-indexed users id mail");
-        nodes.get(0).execute("insert users ada a@x");
-        whileNodesAreKilled((node, round) -> {
-            node.execute("insert people ada 36 a b c d");
-            node.execute("drop people old" + round);
-            node.execute("insert people bob 40 a b c d");
-            assertThat(node.execute("select people")).contains("ada").doesNotContain("old" + round);
-            assertThat(node.execute("find users a@x")).isEqualTo("{id=ada, mail=a@x}");
-            assertThat(node.executeOnce("insert users bob a@x")).startsWith("failed");
-            assertThat(node.execute("select users")).isEqualTo("[{id=ada, mail=a@x}]");
-        });
-    }
 }

@@ -7,10 +7,6 @@ import dev.quorate.entities.Entities;
 import dev.quorate.message.Refusal;
 import dev.quorate.node.Quorate;
 import dev.quorate.node.RejectedException;
-import dev.quorate.service.Services;
-import dev.quorate.sim.StateMachineContract;
-import dev.quorate.types.Bytes;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -18,12 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The ledger and the SQL database with concurrent clients, on the four groups of one node.
+/// The ledger with concurrent clients, on the four groups of one node.
 class TransactionExamplesTest {
     private static final int CLIENTS = 6;
 
@@ -87,54 +82,5 @@ class TransactionExamplesTest {
                                             .formatted(random.nextInt(8), random.nextInt(8))),
                     () -> assertThat(run(ledger, "total")).isEqualTo("800"));
         }
-    }
-
-    @Test
-    @Tag("full")
-    void theIndexStaysUniqueBesideTheDataOfTheServiceAlone() {
-        try (Quorate node = Quorate.startSingle(directory, Services.of(TableRows.SERVICE))) {
-            node.catalog()
-                    .propose(
-                            "{\"name\":\"old\",\"version\":1,\"columns\":[\"a\"]}"
-                                    .getBytes(StandardCharsets.UTF_8));
-            run(SqlDatabase.commands(node), "insert old 1");
-        }
-        try (Quorate node = Quorate.startSingle(directory, SqlMachine::new)) {
-            ExampleNode.Commands sql = SqlDatabase.commands(node);
-            run(sql, "insert old 2");
-            assertThat(run(sql, "select old")).isEqualTo("[{a=1}, {a=2}]");
-            run(sql, "create-indexed people id mail age");
-            assertThat(run(sql, "insert people ada a@x 36")).isEqualTo("ok");
-            assertThat(run(sql, "insert people bob a@x 40")).isEqualTo("duplicate mail");
-            assertThat(run(sql, "insert people ada b@x 40")).isEqualTo("duplicate id");
-            run(sql, "drop people age");
-
-            concurrently(
-                    random -> {
-                        run(
-                                sql,
-                                "insert people %d m%d"
-                                        .formatted(random.nextInt(6), random.nextInt(3)));
-                        run(sql, "delete people " + random.nextInt(6));
-                    },
-                    () -> assertThat(run(sql, "check people")).isEqualTo("ok"));
-
-            assertThat(run(sql, "find people a@x")).isEqualTo("{id=ada, mail=a@x}");
-            assertThat(run(sql, "find people b@x")).isEqualTo("none");
-        }
-    }
-
-    @Test
-    void theSqlMachineKeepsTheContract() {
-        StateMachineContract.check(
-                () -> SqlMachine::new,
-                Stream.of(
-                                SqlMachine.put("a", "1"),
-                                SqlMachine.put("b", "2"),
-                                SqlMachine.put("a", ""),
-                                SqlMachine.put("c", "3"))
-                        .map(Bytes::wrap)
-                        .toList(),
-                List.of(Bytes.wrap(SqlMachine.scan(""))));
     }
 }

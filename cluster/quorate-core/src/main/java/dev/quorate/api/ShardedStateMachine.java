@@ -24,7 +24,8 @@ public interface ShardedStateMachine extends StateMachine {
     }
 
     /// The vShards that a command is about; none if it is about no key, or invalid. Depends on the
-    /// command alone.
+    /// command alone. It is not asked for those of [#loading] and [#removing], which run whoever
+    /// owns the vShard.
     List<VShardId> vshardsOf(Bytes command);
 
     /// The vShards that a query is about; none if it is about no key, or invalid.
@@ -35,11 +36,13 @@ public interface ShardedStateMachine extends StateMachine {
     Copy copy(VShardId vshard);
 
     /// The command that stores a piece and the results of earlier commands, in the machine of
-    /// another group. It replaces what is there.
+    /// another group. It replaces or removes the rows that the piece names, and leaves the vShard's
+    /// other rows alone: Quorate removes those of an earlier copy before the first piece.
     Bytes loading(Bytes piece, List<Remembered> results);
 
     /// The command that removes some of a vShard's data: enough to make progress, and not so much
-    /// that other commands wait long. Its result is empty if nothing is left.
+    /// that other commands wait long. Its result is empty if nothing is left. It leaves the kept
+    /// results alone, which Quorate removes through [Command#forget].
     Bytes removing(VShardId vshard);
 
     /// Opens a view of the present state for a backup. Must be cheap, like [#checkpoint]: the

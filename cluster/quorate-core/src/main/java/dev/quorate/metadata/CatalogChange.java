@@ -5,10 +5,20 @@ import org.jspecify.annotations.Nullable;
 
 /// A committed change of the embedding application's own catalog.
 ///
-/// @param index entry of group 0's log; several changes of one batch share it, in order
+/// @param index the position to store with the change: the index of its entry in group 0's log. All
+///   but the last change of a batch have the index before, so a listener that stops within a batch
+///   gets all of it again
 /// @param stampMicros log time of that entry
 /// @param author the user who made it; null if none was given
-public record CatalogChange(long index, long stampMicros, Bytes payload, @Nullable Author author) {
+/// @param isLast whether it ends its batch, or is alone. A listener that commits only then applies
+///   each batch once, and atomically
+public record CatalogChange(
+        long index, long stampMicros, Bytes payload, @Nullable Author author, boolean isLast) {
+    /// Creates a change that is alone in its entry.
+    public CatalogChange(long index, long stampMicros, Bytes payload, @Nullable Author author) {
+        this(index, stampMicros, payload, author, /* isLast= */ true);
+    }
+
     /// The user who made a change, and the statement.
     public record Author(String userId, String userName, String statement) {
         /// Maximum number of characters of the id and of the name.

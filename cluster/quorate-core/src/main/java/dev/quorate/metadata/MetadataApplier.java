@@ -14,8 +14,8 @@ public interface MetadataApplier {
     long apply(List<CommittedEntry> entries);
 
     /// Replaces everything applied so far by a newer state; the next entry is the one after
-    /// [MetadataState#index()]. A node calls it for a new applier, and for one whose next entries
-    /// it no longer keeps.
+    /// [MetadataState#index()]. A node calls it for a new applier, for one whose next entries it no
+    /// longer keeps, and when a restore has replaced the catalog.
     ///
     /// An applier that can do without the skipped entries, such as one that writes a log, overrides
     /// this with an empty body.

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A node that is starting: it waits for its cluster, and then until it is ready. Thread-safe.
@@ -34,13 +35,14 @@ public final class PendingNode implements AutoCloseable {
         firstStart = new FirstStart(config, Founders.prefersCompact(config, machines));
     }
 
+    /// @param setUp runs when the node has started, before it is ready
     static PendingNode begin(
-            QuorateConfig config, StateMachineFactory machines, @Nullable Procedures procedures) {
+            QuorateConfig config, StateMachineFactory machines, Consumer<Quorate> setUp) {
         PendingNode pending = new PendingNode(config, machines);
         Thread.ofPlatform()
                 .name("quorate-start")
                 .daemon(false)
-                .start(() -> pending.run(config, machines, procedures));
+                .start(() -> pending.run(config, machines, setUp));
         return pending;
     }
 
@@ -111,14 +113,13 @@ public final class PendingNode implements AutoCloseable {
         }
     }
 
-    private void run(
-            QuorateConfig config, StateMachineFactory machines, @Nullable Procedures procedures) {
+    private void run(QuorateConfig config, StateMachineFactory machines, Consumer<Quorate> setUp) {
         try {
             if (firstStart.isNeeded()) {
                 NodeStart.requireNoState(config, machines);
             }
             if (firstStart.run()) {
-                startNode(config, machines, procedures);
+                startNode(config, machines, setUp);
             }
         } catch (InterruptedException | RuntimeException | Error failure) {
             ready.completeExceptionally(failure);
@@ -128,14 +129,12 @@ public final class PendingNode implements AutoCloseable {
     }
 
     private void startNode(
-            QuorateConfig config, StateMachineFactory machines, @Nullable Procedures procedures) {
+            QuorateConfig config, StateMachineFactory machines, Consumer<Quorate> setUp) {
         Quorate node = Quorate.start(config, machines);
         started = node;
         boolean isHandedOver = false;
         try {
-            if (procedures != null) {
-                node.register(procedures);
-            }
+            setUp.accept(node);
             while (!ready.isDone()) {
                 String hopeless = node.internal().whyNeverReady();
                 if (!hopeless.isEmpty()) {

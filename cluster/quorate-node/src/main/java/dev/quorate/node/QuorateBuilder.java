@@ -3,11 +3,17 @@ package dev.quorate.node;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.internal.node.AssembledNode;
 import dev.quorate.internal.node.config.SettingKey;
+import dev.quorate.internal.node.coordination.Appliers;
+import dev.quorate.internal.node.coordination.CatalogFeed;
 import dev.quorate.internal.node.directory.NodeDirectory;
+import dev.quorate.metadata.MetadataApplier;
 import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.coordination.Catalog;
+import dev.quorate.node.coordination.ClusterMetadata;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.service.Services;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,6 +34,7 @@ public final class QuorateBuilder {
     private final Map<String, String> settings = new TreeMap<>();
     private @Nullable StateMachineFactory machines;
     private @Nullable Procedures procedures;
+    private final List<Appliers.Registration> appliers = new ArrayList<>();
 
     QuorateBuilder(Path directory) {
         this.directory = directory;
@@ -85,6 +92,25 @@ public final class QuorateBuilder {
         return this;
     }
 
+    /// Adds a [listener of the catalog][Catalog#listen] that runs from the start on. A replica
+    /// applies a write that [requires the catalog][Session#requiring] only after all of these have
+    /// passed its index, also when it replays its log. So they must not wait for a data group, or
+    /// for the node to be ready. If one fails before that, so does the start.
+    ///
+    /// @param after the position that it has stored; 0 for none
+    public QuorateBuilder applier(Catalog.Listener listener, long after) {
+        appliers.add(
+                new Appliers.Registration(
+                        Appliers.Source.CATALOG, CatalogFeed.applierOf(listener), after));
+        return this;
+    }
+
+    /// Like [#applier(Catalog.Listener, long)], for [all of group 0][ClusterMetadata#register].
+    public QuorateBuilder applier(MetadataApplier applier, long after) {
+        appliers.add(new Appliers.Registration(Appliers.Source.METADATA, applier, after));
+        return this;
+    }
+
     /// Starts the node, and waits without limit until it is ready. An interrupt cancels the start.
     ///
     /// @throws ConfigRefused if a setting is invalid
@@ -121,7 +147,17 @@ public final class QuorateBuilder {
                             + " single node, remove links.listen; for a cluster, also of one node,"
                             + " set cluster.name, cluster.secret-file and cluster.founders");
         }
-        return PendingNode.begin(config, program, procedures);
+        Procedures offered = procedures;
+        List<Appliers.Registration> given = List.copyOf(appliers);
+        return PendingNode.begin(
+                config,
+                program,
+                node -> {
+                    node.internal().startAppliers(given);
+                    if (offered != null) {
+                        node.register(offered);
+                    }
+                });
     }
 
     QuorateConfig load() {

@@ -64,6 +64,11 @@ public interface Shards {
         return 0;
     }
 
+    /// The vShards of each group, as far as this node knows; one set with all if it does not.
+    default List<VShardSet> byGroup() {
+        return List.of(VShardSet.ALL);
+    }
+
     /// The same shards for a caller that retries requests itself: those for a vShard that is moving
     /// or paused are rejected at once. Otherwise each is retried until its deadline, so concurrent
     /// writes have no order.

@@ -30,6 +30,7 @@ class JavaExcerptsTest {
                 List.of(
                         "README.md",
                         "docs/embedding.md",
+                        "docs/engines.md",
                         "docs/client.md",
                         "docs/entities.md",
                         "docs/changes.md",

@@ -1,6 +1,7 @@
 package dev.quorate.app.cli;
 
 import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.engine.RowEngines;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
 import dev.quorate.node.recovery.StoppedMachines;
@@ -28,7 +29,7 @@ final class MachinesOptions {
             paramLabel = "CLASS#FIELD",
             description =
                     "For nodes inside an application: a static field with its Entities, Entity,"
-                            + " Services, Service or StoppedMachines.")
+                            + " Services, Service, RowEngines or StoppedMachines.")
     private String field = "";
 
     @Option(
@@ -46,6 +47,7 @@ final class MachinesOptions {
         }
         return switch (value()) {
             case StoppedMachines machines -> machines;
+            case RowEngines engines -> engines.stopped();
             case Entities entities -> entities.stopped();
             case Entity<?> type -> Entities.of(type).stopped();
             case Services services -> StoppedMachines.inMemory(services);
@@ -54,8 +56,8 @@ final class MachinesOptions {
                     throw new CommandFailure(
                             field
                                     + " must be a static field with Entities, an Entity, a Service,"
-                                    + " Services or StoppedMachines. For machines without files,"
-                                    + " use StoppedMachines.inMemory(factory).");
+                                    + " Services, RowEngines or StoppedMachines. For machines"
+                                    + " without files, use StoppedMachines.inMemory(factory).");
         };
     }
 

@@ -143,6 +143,14 @@ public final class RecoverCommand implements Callable<Integer> {
         out.print(isJson ? ReportJson.write(document) + "\n" : document.table());
         if (document.mayLackMetadata()) {
             warnOfLostRevocations(recovery, isJson);
+            recovery.writesWithLostCatalog()
+                    .forEach((group, count) ->
+                            print(
+                                    isJson,
+                                    ("%s has %d writes that may need lost changes of the catalog."
+                                         + " Afterwards, repeat that DDL, check these rows, and run"
+                                         + " `quorate check`.")
+                                            .formatted(group, count)));
         }
         if (apply) {
             if (!recovery.isBegun()) {

@@ -10,12 +10,11 @@ import dev.quorate.entity.Tasks;
 import dev.quorate.internal.entity.EntityType;
 import dev.quorate.internal.entity.TaskDefinition;
 import dev.quorate.internal.kvsim.cluster.StoreDraws;
+import dev.quorate.internal.kvsim.cluster.UserSeeds;
 import dev.quorate.internal.kvsim.entities.SimEntities;
 import dev.quorate.internal.node.Scheduler;
 import dev.quorate.internal.node.call.ProgramRecord;
-import dev.quorate.internal.sim.ApplicationScenario;
 import dev.quorate.internal.sim.SimCluster;
-import dev.quorate.internal.sim.Violation;
 import dev.quorate.message.Message;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
@@ -32,7 +31,6 @@ import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs an application's entities on simulated clusters: with crashes, partitions, full disks,
@@ -46,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 /// alone. Handlers run several times, as on real nodes, so this finds those that act on anything
 /// but their entity. All replicas must get equal rows.
 public final class EntitySimulation {
-    private static final String SEED = "quorate.seed";
+
     private static final long TASK_NANOS_MAX = 50_000_000;
     private static final int FAILURES_MAX = 3;
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(1);
@@ -55,19 +53,14 @@ public final class EntitySimulation {
     private final Entities before;
     private final Entities after;
     private final Supplier<? extends Model> model;
-    private final long firstSeed;
-    private final int seeds;
+    private final UserSeeds seeds;
 
     private EntitySimulation(
-            Entities before,
-            Entities after,
-            Supplier<? extends Model> model,
-            long firstSeed,
-            int seeds) {
+            Entities before, Entities after, Supplier<? extends Model> model, UserSeeds seeds) {
         this.before = before;
         this.after = after;
         this.model = model;
-        this.firstSeed = firstSeed;
+
         this.seeds = seeds;
     }
 
@@ -125,50 +118,19 @@ public final class EntitySimulation {
     /// program.
     public static EntitySimulation rollout(
             Entities before, Entities after, Supplier<? extends Model> model) {
-        return new EntitySimulation(before, after, model, 1, 20);
+        return new EntitySimulation(before, after, model, UserSeeds.DEFAULT);
     }
 
     /// Chooses the seeds; 1 to 20 unless this is called.
     public EntitySimulation seeds(long first, int count) {
-        return new EntitySimulation(before, after, model, first, count);
+        return new EntitySimulation(before, after, model, new UserSeeds(first, count));
     }
 
     /// Runs all seeds.
     ///
     /// @throws AssertionError at the first failure; the message names the seed
     public void run() {
-        String only = System.getProperty(SEED);
-        (only == null
-                        ? LongStream.range(firstSeed, firstSeed + seeds)
-                        : LongStream.of(Long.decode(only)))
-                .forEach(this::run);
-    }
-
-    private void run(long seed) {
-        ApplicationScenario scenario =
-                new ApplicationScenario() {
-                    @Override
-                    public String label() {
-                        return "application";
-                    }
-
-                    @Override
-                    public void play(SimCluster cluster) {
-                        EntitySimulation.this.play(cluster);
-                    }
-                };
-        try {
-            scenario.run(seed);
-        } catch (Violation failure) {
-            Throwable cause = failure.getCause();
-            String finding =
-                    cause == null
-                            ? String.valueOf(failure.getMessage()).lines().findFirst().orElse("")
-                            : cause.toString();
-            throw new AssertionError(
-                    "seed 0x%x (-D%s=0x%x runs it alone): %s".formatted(seed, SEED, seed, finding),
-                    cause);
-        }
+        seeds.run(this::play);
     }
 
     private static Tasks unreliable(Tasks own, SimEntities program, Scheduler scheduler) {

@@ -37,8 +37,11 @@ public final class StateMachineContract {
         this.commands = commands;
     }
 
-    /// Checks determinism, snapshots, durability, kept results and removal; for a
-    /// [dev.quorate.api.TransactionalStateMachine] also its steps, and that locks stop its timers.
+    /// Checks determinism, snapshots, durability, kept results and removal. For a
+    /// [dev.quorate.api.ShardedStateMachine], such as that of a `RowEngine`, it moves the vShards
+    /// of the commands while these continue, and exports and restores them. For a
+    /// [dev.quorate.api.TransactionalStateMachine] it checks its steps, and that locks stop its
+    /// timers.
     ///
     /// @param nodes each call returns the factory of another node, with storage of its own
     /// @param commands some valid commands; the more different ones, the more is checked
@@ -68,8 +71,10 @@ public final class StateMachineContract {
         contract.batchesDoNotMatter();
         contract.snapshotsAreCompleteAndFrozen();
         contract.flushedStateSurvives();
+        contract.aReopenedMachineEndsAtItsIndex();
         contract.resultsAreKept();
         contract.nothingRemainsAfterARemoval();
+        new MoveContract(() -> nodes.get().open(GROUP), numbered).check();
         new TransactionContract(() -> nodes.get().open(GROUP), numbered).check(snapshotQueries);
     }
 
@@ -145,6 +150,25 @@ public final class StateMachineContract {
         close(again);
     }
 
+    /// Without a snapshot before the end, which may make the state durable.
+    private void aReopenedMachineEndsAtItsIndex() {
+        StateMachineFactory node = nodes.get();
+        StateMachine first = node.open(GROUP);
+        apply(first, commands);
+        first.close();
+        StateMachine again = node.open(GROUP);
+        StateMachine expected = nodes.get().open(GROUP);
+        apply(
+                expected,
+                commands.stream().filter(one -> one.index() <= again.durableApplied()).toList());
+        require(
+                Arrays.equals(snapshot(again), snapshot(expected)),
+                "a reopened machine has the effects of commands after its durableApplied(): state"
+                    + " and index are not one durable unit. A RowEngine must keep nothing without a"
+                    + " commit");
+        close(again, expected);
+    }
+
     private void resultsAreKept() {
         Command plain = commands.getFirst();
         Command kept =
@@ -187,7 +211,13 @@ public final class StateMachineContract {
     }
 
     private static List<Bytes> apply(StateMachine machine, List<Command> batch) {
-        List<Bytes> results = batch.isEmpty() ? List.of() : machine.apply(batch);
+        List<Bytes> results;
+        try {
+            results = batch.isEmpty() ? List.of() : machine.apply(batch);
+        } catch (RuntimeException failure) {
+            throw new AssertionError(
+                    "apply() has thrown, which stops a replica: " + failure, failure);
+        }
         require(
                 results.size() == batch.size(),
                 "%d commands have %d results".formatted(batch.size(), results.size()));

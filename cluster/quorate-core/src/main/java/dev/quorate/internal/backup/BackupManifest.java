@@ -101,9 +101,12 @@ public record BackupManifest(
         return hasRows(formats);
     }
 
-    /// Whether machines with these formats keep their data in rows: Redis keys, or entities.
+    /// Whether machines with these formats keep their data in rows: Redis keys, entities, or an
+    /// engine's.
     public static boolean hasRows(List<String> formats) {
-        return formats.contains(ExportRequest.STORE) || formats.contains(ExportRequest.ENTITIES);
+        return formats.contains(ExportRequest.STORE)
+                || formats.contains(ExportRequest.ENTITIES)
+                || formats.contains(ExportRequest.ENGINE);
     }
 
     /// Whether an application has written the data, which may then depend on its catalog.

@@ -300,6 +300,12 @@ public final class Coordinator implements CoordinationMachine {
         return leases.containsKey(holding) || session.held(holding) != null;
     }
 
+    /// How long a lease stays valid unless it is renewed; 0 if it has ended.
+    public long leaseNanos(long holding) {
+        HeldDescriptor descriptor = isHeld(holding) ? leases.get(holding) : null;
+        return descriptor == null ? 0 : descriptor.leftNanos(holding);
+    }
+
     /// Whether a holding is valid now, and the oldest value of its name.
     public boolean isFirst(long holding) {
         RegistryClaim claim = session.held(holding);

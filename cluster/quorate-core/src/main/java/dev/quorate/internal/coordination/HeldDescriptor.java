@@ -8,6 +8,7 @@ import dev.quorate.metadata.DescriptorLease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -113,6 +114,12 @@ final class HeldDescriptor {
         if (use != null && !(use.validity.holds(context) && isGranted())) {
             end(holding);
         }
+    }
+
+    long leftNanos(long holding) {
+        Validity end = Objects.requireNonNull(uses.get(holding)).validity;
+        return Math.min(
+                end.nanos() - context.nanos, (end.wallMicros() - context.wallMicros) * 1_000);
     }
 
     void end(long holding) {

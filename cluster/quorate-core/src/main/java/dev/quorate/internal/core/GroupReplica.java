@@ -15,6 +15,7 @@ import dev.quorate.internal.raft.RaftEffect;
 import dev.quorate.internal.raft.RaftInput;
 import dev.quorate.internal.raft.RaftMessage;
 import dev.quorate.internal.raft.SnapshotMeta;
+import dev.quorate.internal.session.GroupEntry;
 import dev.quorate.internal.session.KeptResults;
 import dev.quorate.internal.shard.Tick;
 import dev.quorate.internal.wire.PeerMessage;
@@ -87,6 +88,7 @@ final class GroupReplica {
         this.host = host;
         this.applier = applier;
         this.reads = new GroupReads(read -> applier.query(this, read), raft, turn);
+        raft.applyOnly(entry -> GroupEntry.catalogIndexIn(entry) <= turn.catalogIndex());
     }
 
     int slot() {
@@ -384,7 +386,10 @@ final class GroupReplica {
             reads.takeMovable().forEach(requests::retry);
         }
         if (raft.isApplyStalled() && !wasApplyStalled) {
-            turn.trace(new Trace.ApplyStalled(id()));
+            Entry waiting = raft.heldBack();
+            turn.trace(
+                    new Trace.ApplyStalled(
+                            id(), waiting == null ? 0 : GroupEntry.catalogIndexIn(waiting)));
         }
         wasApplyStalled = raft.isApplyStalled();
     }

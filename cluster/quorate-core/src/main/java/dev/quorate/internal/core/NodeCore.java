@@ -269,6 +269,7 @@ public final class NodeCore {
             case NodeInput.ChangeMembers change -> operators.changeMembers(change);
             case NodeInput.Transfer transfer -> operators.transfer(transfer);
             case NodeInput.Drain() -> registry.retire();
+            case NodeInput.CatalogApplied(long index) -> catalogApplied(index);
             case NodeInput.Persisted(long ticket) -> registry.persisted(ticket);
             case NodeInput.Opened(GroupId group, long durableApplied) ->
                     registry.opened(group, durableApplied);
@@ -324,6 +325,16 @@ public final class NodeCore {
             }
             case NodeInput.Wakeup() -> runTimers();
         }
+    }
+
+    private void catalogApplied(long index) {
+        turn.catalogApplied(index);
+        for (GroupReplica group : registry.all()) {
+            if (group.raft().heldBack() != null) {
+                registry.touched(group);
+            }
+        }
+        requests.catalogChanged();
     }
 
     private void stateRoom(GroupId group, boolean isFull) {

@@ -316,6 +316,9 @@ public sealed interface NodeInput {
     /// The node is about to stop: it hands over leadership of all its groups and takes none again.
     record Drain() implements NodeInput {}
 
+    /// All appliers that the node was started with have passed an index of group 0 (rule H3).
+    record CatalogApplied(long index) implements NodeInput {}
+
     /// What this node has measured in the last seconds.
     record LoadMeasured(NodeLoad load) implements NodeInput {}
 

@@ -384,6 +384,10 @@ final class Request {
                     + group()
                     + " has not compared its clock with another node's yet";
         }
+        if (here != null && here.raft().isLeader() && catalogIndex() > turn.catalogIndex()) {
+            return "the write requires entry %d of the catalog, and the appliers of the leader of %s are at %d: every node needs one from its builder"
+                    .formatted(catalogIndex(), group(), turn.catalogIndex());
+        }
         if (awaitsMachine(here)) {
             return "the state machine of " + group() + " is being opened";
         }
@@ -393,6 +397,11 @@ final class Request {
         return (leader == null ? "no leader is known for " : "another leader is elected for ")
                 + group()
                 + (here == null || here.applyStopped() == null ? "" : "; " + here.whyStopped());
+    }
+
+    /// See [SessionCommand#catalogIndex]. A leader appends no write that it could not apply.
+    long catalogIndex() {
+        return entry instanceof GroupEntry.SessionWrite write ? write.catalogIndex() : 0;
     }
 
     /// See [GroupReplica#wasOpened]. The steps of transactions are refused instead.

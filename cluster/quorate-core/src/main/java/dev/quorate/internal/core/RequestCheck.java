@@ -197,11 +197,7 @@ final class RequestCheck {
         return switch (request.entry()) {
             case null -> versionOf.applyAsInt(request.payload());
             case GroupEntry.SessionWrite write ->
-                    Math.max(
-                            write.key().isBound()
-                                    ? ClusterFeature.BOUND_IDEMPOTENCY_KEYS.since()
-                                    : 1,
-                            versionOf.applyAsInt(write.command()));
+                    Math.max(versionOfForm(write), versionOf.applyAsInt(write.command()));
             case GroupEntry.Move _,
                     GroupEntry.Transaction _,
                     GroupEntry.Acknowledge _,
@@ -209,6 +205,13 @@ final class RequestCheck {
                     ClusterVersion.OLDEST_SERVED;
             case GroupEntry.Malformed _ -> StateMachineFactory.UNKNOWN_VERSION;
         };
+    }
+
+    private static int versionOfForm(GroupEntry.SessionWrite write) {
+        if (write.catalogIndex() > 0) {
+            return ClusterFeature.CATALOG_WRITES.since();
+        }
+        return write.key().isBound() ? ClusterFeature.BOUND_IDEMPOTENCY_KEYS.since() : 1;
     }
 
     /// Why a payload fits no log entry or frame; null if it does.

@@ -222,6 +222,7 @@ final class Requests {
             group.read(request);
         } else if (!group.raft().takesProposals()
                 || request.awaitsClock(group, turn)
+                || request.catalogIndex() > turn.catalogIndex()
                 || request.awaitsMachine(group)) {
             request.parked(turn.now().nanos());
         } else {
@@ -525,6 +526,15 @@ final class Requests {
     void clockChanged() {
         table.forEach(request -> {
             if (request.stage() == Stage.PARKED && request.kind().isWrite()) {
+                reroutes.add(request);
+            }
+        });
+    }
+
+    /// The appliers have advanced: the writes that have waited for them continue.
+    void catalogChanged() {
+        table.forEach(request -> {
+            if (request.stage() == Stage.PARKED && request.catalogIndex() > 0) {
                 reroutes.add(request);
             }
         });

@@ -59,7 +59,9 @@ public sealed interface Trace {
     record DiskStalled(boolean isStalled) implements Trace {}
 
     /// The state machine of a group has worked on one batch for seconds.
-    record ApplyStalled(GroupId group) implements Trace {}
+    ///
+    /// @param catalogIndex the index of group 0 that its next entry waits for; 0 for none
+    record ApplyStalled(GroupId group, long catalogIndex) implements Trace {}
 
     /// A peer reports that this node no longer belongs to the cluster.
     record NodeTurnedAway(NodeId by, String why) implements Trace {}

@@ -18,6 +18,7 @@ final class Turn {
     private Moment now = new Moment(0, 0);
     private long correctionMicros;
     private boolean isClockConfirmed;
+    private long catalogIndex;
     private NodeEffects out = NOWHERE;
     private boolean emitting;
     private boolean sent;
@@ -64,6 +65,15 @@ final class Turn {
     /// The cluster's time, as far as this node knows it.
     long correctedMicros() {
         return now.wallMicros() + correctionMicros;
+    }
+
+    /// See [NodeInput.CatalogApplied].
+    long catalogIndex() {
+        return catalogIndex;
+    }
+
+    void catalogApplied(long index) {
+        catalogIndex = Math.max(catalogIndex, index);
     }
 
     /// Null if writes are appended as they are.

@@ -1,7 +1,10 @@
 package dev.quorate.internal.feed;
 
+import dev.quorate.metadata.CatalogEntry;
 import dev.quorate.metadata.CommittedEntry;
+import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataState;
+import dev.quorate.metadata.RestoreStep;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +22,9 @@ public final class MetadataBacklog {
     private final TreeMap<Long, CommittedEntry> entries = new TreeMap<>();
     private MetadataState state = MetadataState.EMPTY;
     private long bytes;
+
+    /// The entry with which a restore has last replaced the catalog; 0 for none.
+    private long restoredIndex;
 
     /// Creates the backlog of a node.
     public MetadataBacklog() {
@@ -43,7 +49,11 @@ public final class MetadataBacklog {
             entries.clear();
             bytes = 0;
         }
+        boolean hasCheckpoint = next.view().catalog().begins() != state.view().catalog().begins();
         for (CommittedEntry entry : applied) {
+            if (hasCheckpoint && replacesCatalog(entry)) {
+                restoredIndex = entry.index();
+            }
             entries.put(entry.index(), entry);
             bytes += entry.data().length();
         }
@@ -53,6 +63,14 @@ public final class MetadataBacklog {
         state = next;
     }
 
+    /// Whether an entry has a restored checkpoint. An applier may ignore the other ones, which only
+    /// repeat earlier changes (rule H4).
+    public static boolean replacesCatalog(CommittedEntry entry) {
+        List<MetadataEntry> changes = entry.changes();
+        return changes.stream().anyMatch(RestoreStep.class::isInstance)
+                && changes.stream().anyMatch(CatalogEntry.Checkpoint.class::isInstance);
+    }
+
     /// What an applier at this position needs next; null if there is nothing newer.
     ///
     /// @param position the last index that it has applied; 0 for a new applier
@@ -60,7 +78,7 @@ public final class MetadataBacklog {
         if (position >= state.index()) {
             return null;
         }
-        Delivery kept = position == 0 ? null : entriesAfter(position);
+        Delivery kept = position == 0 || position < restoredIndex ? null : entriesAfter(position);
         return kept == null ? new Delivery.State(state) : kept;
     }
 

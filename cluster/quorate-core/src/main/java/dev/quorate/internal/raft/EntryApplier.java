@@ -2,12 +2,19 @@ package dev.quorate.internal.raft;
 
 import dev.quorate.types.ReplicaId;
 import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Passes committed entries to the state machine: in order, once, one batch at a time, and only
 /// entries that this replica has durably (rule R2).
 final class EntryApplier {
     private final ReplicaId self;
     private final int batchBytes;
+
+    private Predicate<Entry> isReady = _ -> true;
+
+    /// The entry that was last found not to be ready.
+    private @Nullable Entry heldBack;
 
     private boolean open;
     private boolean reading;
@@ -18,6 +25,16 @@ final class EntryApplier {
     EntryApplier(ReplicaId self, int batchBytes) {
         this.self = self;
         this.batchBytes = batchBytes;
+    }
+
+    /// See [Raft#applyOnly].
+    void applyOnly(Predicate<Entry> ready) {
+        isReady = ready;
+    }
+
+    /// The next entry, if it was found not to be ready; else null.
+    @Nullable Entry heldBack() {
+        return heldBack != null && heldBack.index() == submittedIndex + 1 ? heldBack : null;
     }
 
     /// The last index that the state machine has applied.
@@ -89,6 +106,10 @@ final class EntryApplier {
         if (!open || submittedIndex > appliedIndex || submittedIndex >= limit || reading) {
             return false;
         }
+        Entry waiting = heldBack();
+        if (waiting != null && !isReady.test(waiting)) {
+            return false;
+        }
         long from = submittedIndex + 1;
         if (!credits.hasApply()) {
             return true;
@@ -98,8 +119,7 @@ final class EntryApplier {
             out.emit(new RaftEffect.ReadLog(self, from, batchBytes));
             return false;
         }
-        credits.takeApply();
-        submit(log.slice(from, limit, batchBytes), out);
+        submit(log.slice(from, limit, batchBytes), credits, out);
         return false;
     }
 
@@ -112,14 +132,24 @@ final class EntryApplier {
                 || !open
                 || entries.getFirst().index() != submittedIndex + 1
                 || submittedIndex > appliedIndex
-                || !credits.takeApply()) {
+                || !credits.hasApply()) {
             return;
         }
-        submit(entries.subList(0, usable), out);
+        submit(entries.subList(0, usable), credits, out);
     }
 
-    private void submit(List<Entry> entries, Effects out) {
-        submittedIndex = entries.getLast().index();
-        out.emit(new RaftEffect.Apply(entries));
+    /// Passes on the entries before the first that is not ready. That one waits without a credit,
+    /// so that other groups continue.
+    private void submit(List<Entry> entries, Credits credits, Effects out) {
+        int ready = 0;
+        while (ready < entries.size() && isReady.test(entries.get(ready))) {
+            ready++;
+        }
+        heldBack = ready < entries.size() ? entries.get(ready) : null;
+        if (ready > 0) {
+            credits.takeApply();
+            submittedIndex = entries.get(ready - 1).index();
+            out.emit(new RaftEffect.Apply(heldBack == null ? entries : entries.subList(0, ready)));
+        }
     }
 }

@@ -27,6 +27,7 @@ import dev.quorate.types.Member;
 import dev.quorate.types.ReplicaId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +63,17 @@ public final class Raft {
     /// @throws InvariantBroken if it is inconsistent and the replica must not run
     public void check() {
         replica.check();
+    }
+
+    /// Lets a committed entry, and all after it, wait until it passes a test. The caller flushes
+    /// when the result may have changed.
+    public void applyOnly(Predicate<Entry> isReady) {
+        replica.applier().applyOnly(isReady);
+    }
+
+    /// The entry that waits for that test; null for none.
+    public @Nullable Entry heldBack() {
+        return replica.applier().heldBack();
     }
 
     /// Makes the replica a follower without emitting effects, because it is broken. It is not

@@ -18,6 +18,9 @@ public sealed interface ExportRequest {
     /// The format of entities, whose rows are exported like those of the store.
     String ENTITIES = "entities";
 
+    /// The format of an application's storage engine, whose rows are exported like keys.
+    String ENGINE = "the rows of an engine";
+
     /// First byte of the store's rows that hold a key.
     byte KEY_ROW = 1;
 

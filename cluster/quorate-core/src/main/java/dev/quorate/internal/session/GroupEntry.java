@@ -25,6 +25,11 @@ public sealed interface GroupEntry {
         public @Nullable FirstShare share() {
             return SessionCommand.shareOf(payload);
         }
+
+        /// See [SessionCommand#catalogIndex].
+        public long catalogIndex() {
+            return SessionCommand.catalogIndexOf(payload);
+        }
     }
 
     /// A step of a vShard's move, or of a restore.
@@ -50,7 +55,7 @@ public sealed interface GroupEntry {
         OfEntry prefix = prefixOf(payload);
         try {
             return switch (prefix) {
-                case SESSION_WRITE, CHECKED_WRITE ->
+                case SESSION_WRITE, CHECKED_WRITE, CATALOG_WRITE ->
                         new SessionWrite(SessionCommand.keyOf(payload), payload);
                 case MOVE -> new Move(ShardChange.decode(payload));
                 case TRANSACTION -> new Transaction(TransactionEntry.decode(payload));
@@ -74,6 +79,13 @@ public sealed interface GroupEntry {
                         && in(entry) instanceof Check(CheckEntry mark)
                 ? mark
                 : null;
+    }
+
+    /// The index of group 0 that a log entry requires (rule H3); 0 for none. It is not decoded.
+    static long catalogIndexIn(Entry entry) {
+        return entry.kind() == Entry.Kind.SESSION_COMMAND
+                ? SessionCommand.catalogIndexOf(entry.payload())
+                : 0;
     }
 
     /// The log time after which this entry must lie (rules R19 and R33); 0 for any.

@@ -97,7 +97,12 @@ public final class WriteAttempts {
         return outcome instanceof Outcome.Rejected rejected && rejected.code() == code;
     }
 
-    /// No further attempt is sent, because the node stops.
+    /// Whether an attempt may have been applied without a reply.
+    public boolean isInDoubt() {
+        return doubt != null;
+    }
+
+    /// No further attempt is sent.
     public void stop() {
         isStopped = true;
     }

@@ -26,7 +26,9 @@ public enum ClusterFeature {
     BACKFILLS(ClusterVersion.V8),
     /// Requests for bounded queries on other nodes, for the validation of a query's rows, and for
     /// gathers that divide their views.
-    SMALL_QUERIES(ClusterVersion.V8);
+    SMALL_QUERIES(ClusterVersion.V8),
+    /// Writes that wait for the appliers of the catalog.
+    CATALOG_WRITES(ClusterVersion.V8);
 
     private final int since;
 

@@ -17,7 +17,8 @@ public final class Prefixes {
         CHECK(3),
         TRANSACTION(5),
         ACKNOWLEDGEMENT(6),
-        CHECKED_WRITE(7);
+        CHECKED_WRITE(7),
+        CATALOG_WRITE(8);
 
         private static final List<OfEntry> ALL = List.of(values());
         private final int code;

@@ -22,7 +22,7 @@ public final class SharedView {
 
     /// The view. Read it only between [#enter] and [#exit].
     public Object view() {
-        return view;
+        return view instanceof ViewHandle handle ? handle.content() : view;
     }
 
     /// Adds a holder.

@@ -11,6 +11,8 @@ import dev.quorate.internal.node.call.Procedure;
 import dev.quorate.internal.node.call.RemoteParts;
 import dev.quorate.internal.node.call.ResultLimits;
 import dev.quorate.internal.node.call.RolloutGate;
+import dev.quorate.internal.node.coordination.Appliers;
+import dev.quorate.internal.node.directory.DirectoryMachines;
 import dev.quorate.internal.node.directory.NodeDirectory;
 import dev.quorate.internal.node.formation.FirstStart;
 import dev.quorate.internal.node.health.HealthMonitor;
@@ -177,8 +179,9 @@ public final class AssembledNode implements ServedCluster {
             HostNames names,
             Function<AssembledNode, Quorate> facades) {
         if (!(factory instanceof EntityHost.Unopened unopened)) {
+            StateMachineFactory own = DirectoryMachines.bind(factory, config.directory());
             return new AssembledNode(
-                    config, NodeParts.start(config, factory, transfer, names), factory, facades);
+                    config, NodeParts.start(config, own, transfer, names), own, facades);
         }
         EntityHost host = unopened.openFor(config);
         try {
@@ -233,7 +236,15 @@ public final class AssembledNode implements ServedCluster {
         if (parts.health().ready().isCompletedExceptionally()) {
             return "it is " + lifecycle().describe();
         }
-        return config.links().listen().isEmpty() ? parts.view().firstStopped() : "";
+        String applier = parts.appliers().requiredFailure();
+        return applier.isEmpty() && config.links().listen().isEmpty()
+                ? parts.view().firstStopped()
+                : applier;
+    }
+
+    /// Starts the appliers of the node's builder.
+    public void startAppliers(List<Appliers.Registration> all) {
+        parts.startAppliers(all);
     }
 
     /// Waits until the node is ready. A single node cannot get another replica's state, so it gives

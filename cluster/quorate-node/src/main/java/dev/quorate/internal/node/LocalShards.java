@@ -16,8 +16,12 @@ import dev.quorate.node.WriteTimes;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
+import dev.quorate.types.VShardSet;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -108,6 +112,18 @@ final class LocalShards implements Shards, NodeBoundary.Owner, TransactionRunner
     @Override
     public long epochOf(VShardId vshard) {
         return view.epochOf(vshard);
+    }
+
+    @Override
+    public List<VShardSet> byGroup() {
+        List<GroupId> owners = view.view().groupOfVShard();
+        Map<GroupId, BitSet> groups = new TreeMap<>();
+        for (int vshard = 0; vshard < owners.size(); vshard++) {
+            groups.computeIfAbsent(owners.get(vshard), _ -> new BitSet()).set(vshard);
+        }
+        return groups.isEmpty()
+                ? Shards.super.byGroup()
+                : groups.values().stream().map(VShardSet::of).toList();
     }
 
     @Override

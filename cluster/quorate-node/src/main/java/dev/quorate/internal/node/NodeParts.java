@@ -588,6 +588,11 @@ final class NodeParts {
         return port;
     }
 
+    /// See [Appliers#startRequired].
+    void startAppliers(List<Appliers.Registration> all) {
+        appliers.startRequired(all, index -> mailbox.post(new NodeInput.CatalogApplied(index)));
+    }
+
     Appliers appliers() {
         return appliers;
     }

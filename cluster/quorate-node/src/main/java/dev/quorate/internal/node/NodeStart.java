@@ -21,6 +21,7 @@ import dev.quorate.internal.metadata.MetadataCodec;
 import dev.quorate.internal.node.address.Addresses;
 import dev.quorate.internal.node.call.EntityHost;
 import dev.quorate.internal.node.call.ResultLimits;
+import dev.quorate.internal.node.directory.DirectoryMachines;
 import dev.quorate.internal.node.directory.MembershipFile;
 import dev.quorate.internal.node.directory.NodeDirectory;
 import dev.quorate.internal.node.directory.StartDecision;
@@ -155,7 +156,11 @@ public final class NodeStart {
     public static void requireNoState(QuorateConfig config, StateMachineFactory factory) {
         if (!(factory instanceof EntityHost.Unopened unopened)) {
             StateGuard guard = new StateGuard(new ClusterId(0, 0), List.of(), List.of());
-            requireOwn(guard, config, factory, UserCode.UNREPORTED);
+            requireOwn(
+                    guard,
+                    config,
+                    DirectoryMachines.bind(factory, config.directory()),
+                    UserCode.UNREPORTED);
         } else if (Files.isDirectory(new NodeDirectory(config.directory()).data())) {
             try (EntityHost host = unopened.openFor(config)) {
                 requireNoState(config, host);

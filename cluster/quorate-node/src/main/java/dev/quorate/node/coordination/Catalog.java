@@ -1,19 +1,16 @@
 package dev.quorate.node.coordination;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.internal.feed.Delivery;
-import dev.quorate.internal.metadata.MetadataCodec;
 import dev.quorate.internal.metadata.NodeBoot;
 import dev.quorate.internal.node.coordination.Appliers;
+import dev.quorate.internal.node.coordination.CatalogFeed;
 import dev.quorate.internal.node.identity.GroupZero;
 import dev.quorate.metadata.CatalogChange;
 import dev.quorate.metadata.CatalogChange.Author;
 import dev.quorate.metadata.CatalogEntry;
-import dev.quorate.metadata.CatalogHistory;
 import dev.quorate.metadata.CommittedEntry;
 import dev.quorate.metadata.MetadataApplier;
 import dev.quorate.metadata.MetadataEntry;
-import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.CompactedException;
 import dev.quorate.node.RejectedException;
 import dev.quorate.types.Bytes;
@@ -21,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 
 /// The application's catalog, such as the schema of a database: a log of changes that every node
 /// gets completely and in the same order. Their content is opaque to Quorate. Thread-safe.
@@ -30,10 +26,6 @@ import org.jspecify.annotations.Nullable;
 /// [RejectedException] or an [dev.quorate.node.UnknownException] if group 0 refuses or does not
 /// answer.
 public final class Catalog {
-    /// Entries without changes after which an applier is called, so that it can store its position.
-    private static final int WATERMARK_ENTRIES = 1_000;
-
-    private static final int DELIVERY_ENTRIES_MAX = 256;
 
     private final MetadataClient metadata;
 
@@ -145,56 +137,12 @@ public final class Catalog {
     /// @return ends with a [CompactedException] if entries after `after` are not kept, which
     ///   happens only if they were committed before the cluster was upgraded to version 2
     public Subscription register(MetadataApplier applier, long after) {
-        return appliers.start("catalog", applier, after, new DdlSource());
-    }
-
-    private final class DdlSource implements Appliers.Source {
-        @Override
-        public @Nullable Delivery after(long position) {
-            List<CommittedEntry> entries = entriesAfter(position, metadata.view());
-            return entries.isEmpty() ? null : new Delivery.Entries(entries);
-        }
-
-        @Override
-        public boolean isEmptyBetween(long position, long index) {
-            CatalogHistory history = metadata.view().catalog();
-            return position >= history.begins()
-                    && history.entriesAfter(position, 1).stream()
-                            .allMatch(next -> next.index() > index);
-        }
-    }
-
-    private static List<CommittedEntry> entriesAfter(long applied, MetadataView view) {
-        CatalogHistory history = view.catalog();
-        List<CommittedEntry> entries = new ArrayList<>();
-        if (applied < history.begins()) {
-            if (history.checkpoint().isEmpty()) {
-                throw new CompactedException(history.begins());
-            }
-            entries.add(
-                    new CommittedEntry(
-                            history.begins(),
-                            view.stampMicros(),
-                            MetadataCodec.encode(
-                                    new CatalogEntry.Checkpoint(
-                                            history.begins(), history.checkpoint()))));
-        }
-        entries.addAll(
-                history.entriesAfter(Math.max(applied, history.begins()), DELIVERY_ENTRIES_MAX));
-        if (entries.size() >= DELIVERY_ENTRIES_MAX) {
-            return entries;
-        }
-        long last = entries.isEmpty() ? applied : entries.getLast().index();
-        boolean isBehind = view.index() - applied >= WATERMARK_ENTRIES || !entries.isEmpty();
-        if (isBehind && view.index() > last) {
-            entries.add(new CommittedEntry(view.index(), view.stampMicros(), Bytes.EMPTY));
-        }
-        return entries;
+        return appliers.start(new Appliers.Registration(Appliers.Source.CATALOG, applier, after));
     }
 
     /// Receives the changes one by one.
     public interface Listener {
-        /// The next change.
+        /// The next change. Store its [index][CatalogChange#index] atomically with its effect.
         void changed(CatalogChange change);
 
         /// The whole catalog as of an index: it replaces everything before.
@@ -203,32 +151,6 @@ public final class Catalog {
 
     /// Like [#register], with decoded changes.
     public Subscription listen(long after, Listener listener) {
-        return register(
-                entries -> {
-                    for (CommittedEntry entry : entries) {
-                        entry.changes().forEach(change -> pass(entry, change, listener));
-                    }
-                    return entries.getLast().index();
-                },
-                after);
-    }
-
-    private static void pass(CommittedEntry at, MetadataEntry entry, Listener listener) {
-        switch (entry) {
-            case CatalogEntry.Checkpoint checkpoint ->
-                    listener.replaced(checkpoint.upTo(), checkpoint.catalog().toByteArray());
-            case MetadataEntry.CatalogDdl ddl ->
-                    listener.changed(
-                            new CatalogChange(
-                                    at.index(),
-                                    at.stampMicros(),
-                                    ddl.payload(),
-                                    /* author= */ null));
-            case MetadataEntry.CatalogDdlAudited ddl ->
-                    listener.changed(
-                            new CatalogChange(
-                                    at.index(), at.stampMicros(), ddl.payload(), ddl.author()));
-            case MetadataEntry _ -> {}
-        }
+        return register(CatalogFeed.applierOf(listener), after);
     }
 }

@@ -58,7 +58,8 @@ public final class ClusterMetadata {
     ///
     /// - Delivery continues after the index that [MetadataApplier#apply] has returned.
     /// - A new applier gets the current state first, through [MetadataApplier#install]. So does one
-    ///   whose next entry this node no longer keeps: it keeps the last 8,192, up to 16 MiB.
+    ///   whose next entry this node no longer keeps: it keeps the last 8,192, up to 16 MiB. All get
+    ///   it when a restore has replaced the catalog.
     /// - An applier without `install` gets the entries instead. If they are not kept, it fails with
     ///   [dev.quorate.internal.metadata.InstallUnsupported], unless it is new and there was no DDL
     ///   yet.
@@ -72,7 +73,7 @@ public final class ClusterMetadata {
     /// @param after index of the last entry that the applier has applied in this cluster; 0 for
     ///   none
     public Subscription register(MetadataApplier applier, long after) {
-        return appliers.start("metadata", applier, after, appliers::allAfter);
+        return appliers.start(new Appliers.Registration(Appliers.Source.METADATA, applier, after));
     }
 
     /// Waits until all appliers and catalog listeners of this node have applied an index, such as

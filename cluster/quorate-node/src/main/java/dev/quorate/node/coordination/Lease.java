@@ -1,6 +1,7 @@
 package dev.quorate.node.coordination;
 
 import dev.quorate.internal.node.coordination.CallHandle;
+import dev.quorate.internal.node.coordination.LeasedWrites;
 import dev.quorate.metadata.DescriptorId;
 import java.util.concurrent.CompletableFuture;
 
@@ -10,11 +11,13 @@ public final class Lease implements AutoCloseable {
     private final CallHandle held;
     private final DescriptorId descriptor;
     private final long version;
+    private final LeasedWrites writes;
 
     Lease(CallHandle held, DescriptorId descriptor, long version) {
         this.held = held;
         this.descriptor = descriptor;
         this.version = version;
+        writes = new LeasedWrites(held::leaseNanos, held::release);
     }
 
     /// What the lease is for.
@@ -29,7 +32,7 @@ public final class Lease implements AutoCloseable {
 
     /// Whether the version may certainly be used now. Once false, it stays false.
     public boolean isValid() {
-        return held.isHeld();
+        return !writes.isClosed() && held.isHeld();
     }
 
     /// Completes when someone waits for this version to be out of use: the lease is not renewed any
@@ -43,9 +46,15 @@ public final class Lease implements AutoCloseable {
         return held.lost.future();
     }
 
-    /// Gives the lease back.
+    /// Used by [dev.quorate.node.Session#under].
+    public LeasedWrites writes() {
+        return writes;
+    }
+
+    /// Gives the lease back. If a write under it is undecided, that happens later, when the write
+    /// has ended or expired.
     @Override
     public void close() {
-        held.release();
+        writes.close();
     }
 }

@@ -3,10 +3,13 @@ package dev.quorate.node.recovery;
 import dev.quorate.api.StateMachine;
 import dev.quorate.internal.core.MetadataSnapshot;
 import dev.quorate.internal.core.StoredReplica;
+import dev.quorate.internal.node.coordination.CatalogFeed;
 import dev.quorate.internal.node.directory.KnownPeer;
 import dev.quorate.internal.node.directory.RecoveryMark;
 import dev.quorate.internal.node.recovery.RecoveryWriter;
 import dev.quorate.internal.raft.Entry;
+import dev.quorate.internal.recovery.LostCatalog;
+import dev.quorate.internal.recovery.RecoveryPlanner;
 import dev.quorate.internal.recovery.SurvivingReplica;
 import dev.quorate.internal.recovery.SurvivingUsers;
 import dev.quorate.internal.recovery.Survivors;
@@ -39,6 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -83,6 +87,10 @@ public final class ClusterRecovery {
     /// @param store the machines that keep their files in `data/`
     public static ClusterRecovery readAny(List<Path> directories, StoppedMachines store) {
         List<SurvivingNode> nodes = directories.stream().map(SurvivingNode::new).toList();
+        if (nodes.stream().anyMatch(node -> Files.isDirectory(node.directory().engine()))) {
+            throw RecoveryRefused.needsMachines(
+                    "the data is in a storage engine of the application");
+        }
         StoppedMachines opaque = StoppedMachines.inMemory(_ -> new OpaqueServices());
         // `recover` of earlier releases has created data/ for every program
         boolean isStore =
@@ -100,9 +108,12 @@ public final class ClusterRecovery {
                 return new ClusterRecovery(nodes, machines, begun.decision(), begun);
             }
         }
+        Directories survivors = new Directories(nodes, machines);
+        machines.listener()
+                .ifPresent(one ->
+                        CatalogFeed.replay(RecoveryPlanner.metadataOf(survivors).view(), one));
         RecoveryDecision decision =
-                RecoveryDecision.of(
-                        new Directories(nodes, machines), RecoveryPlan.INDEX_GAP, COPY_BYTES_MAX);
+                RecoveryDecision.of(survivors, RecoveryPlan.INDEX_GAP, COPY_BYTES_MAX);
         return new ClusterRecovery(nodes, machines, decision, /* begun= */ null);
     }
 
@@ -207,6 +218,13 @@ public final class ClusterRecovery {
     /// epoch; 0 if unknown.
     public long certainMicros(GroupFinding finding) {
         return finding.certainMicros(new Directories(nodes, machines));
+    }
+
+    /// For each group that has any, the number of writes in its log that
+    /// [require][dev.quorate.node.Session#requiring] a lost entry of group 0. A replica may have
+    /// applied them with that part of the catalog, and the others will apply them without it.
+    public SortedMap<GroupId, Long> writesWithLostCatalog() {
+        return LostCatalog.writes(new Directories(nodes, machines), plan());
     }
 
     /// The users that the surviving nodes have.

@@ -3,8 +3,10 @@ package dev.quorate.node.recovery;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.node.config.QuorateConfig;
+import dev.quorate.node.coordination.Catalog;
 import dev.quorate.recovery.RecoveryRefused;
 import dev.quorate.types.GroupId;
+import java.util.Optional;
 
 /// The state machines of stopped nodes. An application whose machines have their own storage
 /// implements this for `quorate recover --machines`.
@@ -55,6 +57,12 @@ public interface StoppedMachines {
     /// Whether the nodes save these machines in `states/`, from where the recovery loads them.
     default boolean hasSavedStates() {
         return false;
+    }
+
+    /// For machines whose commands need the catalog: this listener gets what has survived of it,
+    /// before any log is replayed.
+    default Optional<Catalog.Listener> listener() {
+        return Optional.empty();
     }
 
     /// Closes the files that [#scratch] has opened.

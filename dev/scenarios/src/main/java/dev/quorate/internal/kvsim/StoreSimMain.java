@@ -29,6 +29,7 @@ public final class StoreSimMain {
                         CrossSlotScenario.values(),
                         PlainPortScenario.values(),
                         ServiceScenario.values(),
+                        EngineScenario.values(),
                         TransactionScenario.values(),
                         BankScenario.values(),
                         ArchiveScenario.values(),

@@ -15,11 +15,16 @@ import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.UnknownException;
 import dev.quorate.node.coordination.Subscription;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,16 +43,20 @@ public final class Appliers {
     private final Set<Feed> feeds = new LinkedHashSet<>();
     private boolean isClosed;
 
-    /// The entries that an applier is registered for.
-    public interface Source {
-        /// What follows a position; null for nothing yet.
-        @Nullable Delivery after(long position);
+    /// Those for which writes wait (rule H3); they stay here after a failure.
+    private final List<Feed> required = new ArrayList<>();
 
-        /// Whether there is nothing to apply after a position, up to an index that the node has.
-        default boolean isEmptyBetween(long position, long index) {
-            return false;
-        }
+    private LongConsumer passed = _ -> {};
+    private long passedIndex;
+
+    /// The entries that an applier is registered for.
+    public enum Source {
+        METADATA,
+        CATALOG
     }
+
+    /// An applier, with the index of the last entry that it has applied.
+    public record Registration(Source source, MetadataApplier applier, long after) {}
 
     /// @param nanos the monotonic clock
     public Appliers(GroupZero zero, LongSupplier nanos) {
@@ -58,7 +67,25 @@ public final class Appliers {
     /// Takes what the node has applied; does not block.
     public synchronized void advance(NodeEffect.MetadataApplied applied) {
         backlog.advance(applied.entries(), applied.state());
+        progressed();
+    }
+
+    private synchronized void progressed() {
         notifyAll();
+        long index = required.stream().mapToLong(Feed::reached).min().orElse(0);
+        if (index > passedIndex) {
+            passedIndex = index;
+            passed.accept(index);
+        }
+    }
+
+    /// Why an applier of [#startRequired] has failed; empty if none has.
+    public synchronized String requiredFailure() {
+        return required.stream()
+                .map(feed -> feed.failure)
+                .filter(one -> !one.isEmpty())
+                .findFirst()
+                .orElse("");
     }
 
     /// Which applier has failed or stalled; empty if none has. Logs each stall once.
@@ -81,12 +108,15 @@ public final class Appliers {
         return published.index() > backlog.state().index() ? published : backlog.state().view();
     }
 
-    public synchronized @Nullable Delivery allAfter(long position) {
-        return backlog.after(position);
+    private synchronized @Nullable Delivery after(Source source, long position) {
+        return switch (source) {
+            case METADATA -> backlog.after(position);
+            case CATALOG -> CatalogFeed.after(position, zero.view());
+        };
     }
 
-    private synchronized @Nullable Delivery firstEntries() {
-        return backlog.entriesAfter(0);
+    private synchronized @Nullable Delivery entriesAfter(long position) {
+        return backlog.entriesAfter(position);
     }
 
     /// Whether this node has an applier, and all of them have applied their entries up to an index.
@@ -118,12 +148,31 @@ public final class Appliers {
         return true;
     }
 
-    /// Feeds an applier from a source, which `kind` names in messages.
-    public synchronized Subscription start(
-            String kind, MetadataApplier applier, long after, Source source) {
-        Feed feed = new Feed(kind, applier, new ApplierCursor(after), source);
-        feeds.removeIf(old -> old.applier.equals(applier) && !old.failure.isEmpty());
-        Subscription subscription = Subscription.start("quorate-" + kind, feed.loop, feed::run);
+    /// Feeds an applier. It takes the place of its registration that has failed.
+    public synchronized Subscription start(Registration registration) {
+        Feed feed = new Feed(registration);
+        Predicate<Feed> isReplaced =
+                old -> old.applier.equals(feed.applier) && !old.failure.isEmpty();
+        feeds.removeIf(isReplaced);
+        required.replaceAll(old -> isReplaced.test(old) ? feed : old);
+        return start(feed);
+    }
+
+    /// Feeds the appliers for which writes wait. Called once.
+    ///
+    /// @param passedAll receives each index of group 0 that all have passed; must not block
+    public synchronized void startRequired(List<Registration> all, LongConsumer passedAll) {
+        passed = passedAll;
+        all.forEach(one -> required.add(new Feed(one)));
+        for (Feed feed : required) {
+            var _ = start(feed);
+        }
+        progressed();
+    }
+
+    private Subscription start(Feed feed) {
+        Subscription subscription =
+                Subscription.start("quorate-" + feed.kind(), feed.loop, feed::run);
         feeds.add(feed);
         subscription.onClose(() -> remove(feed));
         if (isClosed) {
@@ -160,12 +209,16 @@ public final class Appliers {
         private volatile String failure = "";
         private boolean wasStalled;
 
-        Feed(String kind, MetadataApplier applier, ApplierCursor cursor, Source source) {
-            name = "the %s applier %s".formatted(kind, applier.getClass().getName());
-            this.applier = applier;
-            this.cursor = cursor;
-            this.source = source;
+        Feed(Registration registration) {
+            applier = registration.applier();
+            cursor = new ApplierCursor(registration.after());
+            source = registration.source();
+            name = "the %s applier %s".formatted(kind(), applier.getClass().getName());
             loop = new CallbackLoop(NodeBoundary.of(zero), name);
+        }
+
+        String kind() {
+            return source.name().toLowerCase(Locale.ROOT);
         }
 
         void run() throws InterruptedException {
@@ -175,7 +228,7 @@ public final class Appliers {
                         throw new InterruptedException("its thread was interrupted");
                     }
                     long seen = index();
-                    Delivery next = source.after(cursor.position());
+                    Delivery next = after(source, cursor.position());
                     if (next != null) {
                         loop.call(() -> deliver(next));
                     } else if (cursor.position() > seen) {
@@ -204,14 +257,22 @@ public final class Appliers {
         }
 
         /// The position of a catalog applier stays behind entries that are not DDL.
+        long reached() {
+            return switch (source) {
+                case METADATA -> cursor.position();
+                case CATALOG -> CatalogFeed.reached(cursor.position(), view());
+            };
+        }
+
         boolean hasApplied(long index) {
-            return cursor.position() >= index || source.isEmptyBetween(cursor.position(), index);
+            return reached() >= index;
         }
 
         private void deliver(Delivery next) {
             if (cursor.position() > 0 && next instanceof Delivery.State(var state)) {
                 LOG.info(
-                        "Entries {} to {} of group 0 are not kept; {} gets the state instead",
+                        "Entries {} to {} of group 0 are not kept, or restore the catalog; {} gets"
+                                + " the state instead",
                         cursor.position() + 1,
                         state.index(),
                         name);
@@ -223,15 +284,15 @@ public final class Appliers {
             try {
                 reached = next.to(applier);
             } catch (InstallUnsupported unsupported) {
-                if (cursor.position() > 0 || !(next instanceof Delivery.State(var state))) {
+                if (!(next instanceof Delivery.State(var state))) {
                     throw unsupported;
                 }
-                Delivery first = firstEntries();
-                if (first != null) {
-                    deliver(first);
+                Delivery kept = entriesAfter(cursor.position());
+                if (kept != null) {
+                    deliver(kept);
                     return;
                 }
-                if (state.view().catalogEntriesApplied() > 0) {
+                if (cursor.position() > 0 || state.view().catalogEntriesApplied() > 0) {
                     throw unsupported;
                 }
                 LOG.warn(
@@ -242,8 +303,9 @@ public final class Appliers {
                 reached = state.index();
             }
             synchronized (Appliers.this) {
-                Appliers.this.notifyAll();
-                if (cursor.returned(next, reached)) {
+                boolean hasAdvanced = cursor.returned(next, reached);
+                progressed();
+                if (hasAdvanced) {
                     return;
                 }
             }

@@ -71,6 +71,11 @@ public final class CallHandle {
         return loop.step(coordinator -> coordinator.isHeld(id));
     }
 
+    /// See [dev.quorate.internal.coordination.Coordinator#leaseNanos].
+    public long leaseNanos() {
+        return loop.step(coordinator -> coordinator.leaseNanos(id));
+    }
+
     public boolean isFirst() {
         return loop.step(coordinator -> coordinator.isFirst(id));
     }

@@ -205,9 +205,14 @@ public final class NodeDirectory {
         return root.resolve("data");
     }
 
+    /// The files of an application's storage engine.
+    public Path engine() {
+        return root.resolve("engine");
+    }
+
     /// The directories whose free space counts. Each may be on a file system of its own.
     public List<Path> volumes() {
-        return List.of(root, journal(), data());
+        return List.of(root, journal(), data(), engine());
     }
 
     /// The one of the [#volumes] with the least free space.

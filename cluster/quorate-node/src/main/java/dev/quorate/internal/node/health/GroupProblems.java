@@ -286,8 +286,9 @@ final class GroupProblems {
                                 leads,
                                 "the %s on %s applies no entries"
                                         .formatted(leads ? "leader" : "replica", node),
-                                "Check the disks and links of the group's nodes, and `quorate"
-                                        + " slowlog` for a long command."));
+                                "Check the disks and links of the group's nodes, `quorate slowlog`"
+                                        + " for a long command, and that node's log for a missing"
+                                        + " applier."));
             }
         }
     }

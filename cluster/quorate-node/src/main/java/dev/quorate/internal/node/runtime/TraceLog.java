@@ -142,7 +142,11 @@ public final class TraceLog {
                             ? "an fsync of the journal does not return; this node hands over its"
                                     + " groups where the other nodes' disks work"
                             : "the journal's disk completes writes again";
-            case Trace.ApplyStalled(var group) ->
+            case Trace.ApplyStalled(var group, long index) when index > 0 ->
+                    ("%s applies no entries, because a write requires entry %d of the catalog: this"
+                                    + " node needs an applier from its builder that has passed it")
+                            .formatted(group, index);
+            case Trace.ApplyStalled(var group, _) ->
                     "the state machine of "
                             + group
                             + " has completed no batch for seconds; another replica leads and"

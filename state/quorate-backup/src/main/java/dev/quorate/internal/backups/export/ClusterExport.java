@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -83,6 +84,16 @@ public final class ClusterExport {
     private List<String> askFormats() {
         MetadataView view =
                 ClusterVersion.isServed(state.view().version()) ? state.view() : state.confirmed();
+        return formatsIn(view, groups, scheduler)
+                .orElseThrow(() ->
+                        new BackupCut.Failed(
+                                "no group replies, and all groups are needed: see `quorate health`,"
+                                        + " and try again"));
+    }
+
+    /// The formats of the first group that replies.
+    static Optional<List<String>> formatsIn(
+            MetadataView view, Function<GroupId, ReplicatedGroup> groups, Scheduler scheduler) {
         for (GroupInfo group : view.routing().groups()) {
             if (!group.id().equals(GroupId.METADATA)
                     && scheduler.join(
@@ -93,11 +104,12 @@ public final class ClusterExport {
                                                     PAUSE_MAX,
                                                     Reach.HERE))
                             instanceof Outcome.Applied reply) {
-                return new BytesReader(reply.result()).list().stream().map(Bytes::toUtf8).toList();
+                return Optional.of(
+                        new BytesReader(reply.result())
+                                .list().stream().map(Bytes::toUtf8).toList());
             }
         }
-        throw new BackupCut.Failed(
-                "no group replies, and all groups are needed: see `quorate health`, and try again");
+        return Optional.empty();
     }
 
     /// Whether the cluster has the rows of the store, or entities; fails like [#formats].
@@ -270,7 +282,9 @@ public final class ClusterExport {
                 throw new BackupCut.Failed(
                         "this cluster has %s: a backup can only be restored into a cluster without data. Found a new one, or empty this one%s"
                                 .formatted(
-                                        isStore() ? keys + " keys" : "data",
+                                        isStore() && !formats().contains(ExportRequest.ENGINE)
+                                                ? keys + " keys"
+                                                : "data",
                                         formats().equals(List.of(ExportRequest.STORE))
                                                 ? " with FLUSHALL"
                                                 : ""));

@@ -5,6 +5,7 @@ import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.internal.backup.ArchiveHeartbeat;
 import dev.quorate.internal.node.Scheduler;
+import dev.quorate.internal.read.ExportRequest;
 import dev.quorate.internal.read.RecordedQuery;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.node.ReplicatedGroup;
@@ -38,6 +39,13 @@ public record ReplicaQueries(
                         instanceof Outcome.Applied reply
                 ? ArchiveHeartbeat.decode(reply.result())
                 : ArchiveHeartbeat.NONE;
+    }
+
+    /// Whether the rows are known to be those of an application's engine. Blocks.
+    public boolean hasEngine(MetadataView view) {
+        return ClusterExport.formatsIn(view, groups, scheduler)
+                .orElse(List.of())
+                .contains(ExportRequest.ENGINE);
     }
 
     CompletableFuture<Outcome> ask(GroupId group, RecordedQuery query) {

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// archive's directory can serve the next call; recent cursors are only a cache. Methods block.
 /// Thread-safe.
 public final class ArchiveFeed {
+    private static final String ONLY_KNOWN_ROWS = "only the store and entities have a change feed";
     private static final long PAGE_BYTES = 1 << 20;
     private static final int PIECE_BYTES = 256 << 10;
 
@@ -97,7 +98,17 @@ public final class ArchiveFeed {
 
     /// Creates the feed of a running node.
     public ArchiveFeed(Supplier<MetadataView> metadata, ReplicaQueries replicas) {
-        this(metadata, BackupCatalog::at, replicas, ArchiveTiming.DEFAULT, PIECE_BYTES);
+        this(
+                metadata,
+                target -> {
+                    if (replicas.hasEngine(metadata.get())) {
+                        throw new Off(ONLY_KNOWN_ROWS);
+                    }
+                    return BackupCatalog.at(target);
+                },
+                replicas,
+                ArchiveTiming.DEFAULT,
+                PIECE_BYTES);
     }
 
     /// Creates a feed with other locations and intervals.
@@ -189,9 +200,7 @@ public final class ArchiveFeed {
         if (!catalog.segments().isOffered(plan.id())) {
             throw new IOException("the archive in " + plan.target() + " is on another node's disk");
         }
-        ChangeDecoder decoder =
-                Decoders.FOUND.orElseThrow(
-                        () -> new Off("only the store and entities have a change feed"));
+        ChangeDecoder decoder = Decoders.FOUND.orElseThrow(() -> new Off(ONLY_KNOWN_ROWS));
 
         if (parsed == null) {
             parsed = first(catalog, plan, view, position);

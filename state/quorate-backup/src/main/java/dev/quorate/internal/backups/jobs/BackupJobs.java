@@ -343,8 +343,8 @@ public final class BackupJobs implements AutoCloseable {
             requireUnsealed(target);
             if (!new ClusterExport(node).isStore()) {
                 throw new BackupFailed(
-                        "Only the key-value store and entities archive changes: take backups of"
-                                + " this application without --continuous.");
+                        "Only the key-value store, entities and a RowEngine archive changes: take"
+                                + " backups of this application without --continuous.");
             }
         });
         start("backup", target, () -> archived(target, keep));

@@ -53,6 +53,18 @@ public final class EngineReference implements AutoCloseable {
                 new AtomicLong());
     }
 
+    /// Creates the first reference to one of several engines of a node, which has no buffers.
+    ///
+    /// @param recordedBytes of all these engines
+    public static EngineReference first(Engine engine, AtomicLong recordedBytes) {
+        return new EngineReference(
+                engine,
+                new CacheMemory(BUFFERS_MAX),
+                () -> {},
+                new AtomicInteger(1),
+                recordedBytes);
+    }
+
     /// The engine; must not be used after [#close()].
     public Engine engine() {
         return engine;

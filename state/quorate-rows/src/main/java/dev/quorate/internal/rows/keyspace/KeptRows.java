@@ -1,7 +1,7 @@
 package dev.quorate.internal.rows.keyspace;
 
 import dev.quorate.api.StateMachine.Remembered;
-import dev.quorate.internal.rows.engine.Engine;
+import dev.quorate.internal.rows.engine.RowSource;
 import dev.quorate.internal.rows.engine.WriteSet;
 import dev.quorate.internal.shard.ShardRow;
 import dev.quorate.internal.types.Prefixes;
@@ -13,11 +13,11 @@ import java.util.function.Supplier;
 
 /// The results that a group keeps for its sessions, moves and locks. Not thread-safe.
 public final class KeptRows {
-    private final Engine engine;
+    private final RowSource engine;
     private final Rows rows;
     private final Supplier<WriteSet> pending;
 
-    KeptRows(Engine engine, Rows rows, Supplier<WriteSet> pending) {
+    public KeptRows(RowSource engine, Rows rows, Supplier<WriteSet> pending) {
         this.engine = engine;
         this.rows = rows;
         this.pending = pending;
@@ -32,7 +32,7 @@ public final class KeptRows {
         pending.get().remove(rows.remembered(name));
     }
 
-    /// All stored results, as of the last [Keyspace#write].
+    /// All stored results, as far as they are written.
     public List<Remembered> all() {
         List<Remembered> all = new ArrayList<>();
         engine.scan(

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Data rows, expiry rows, the number of keys and the applied position are written together, so
 /// that they are always consistent (rule R3). Not thread-safe.
-public final class Keyspace {
+public final class Keyspace implements ObservedRows {
     private final Engine engine;
     private final Rows rows;
     private final Map<Bytes, Optional<Cell>> changed = new HashMap<>();
@@ -153,6 +153,7 @@ public final class Keyspace {
         return work;
     }
 
+    @Override
     public Status status() {
         return status;
     }
@@ -244,6 +245,11 @@ public final class Keyspace {
     /// The slots and keys that transactions hold.
     public HeldLocks locks() {
         return expiries.locks();
+    }
+
+    @Override
+    public long oldestLockMicros() {
+        return locks().oldestMicros();
     }
 
     /// Keeps the rows and follows the locks of the present entry, after its writes.
@@ -454,11 +460,12 @@ public final class Keyspace {
         return Set.copyOf(pending.rows().keySet());
     }
 
-    /// Reports every row that is written from now on.
+    @Override
     public void observe(RowObserver observer) {
         observers.add(observer);
     }
 
+    @Override
     public void ignore(RowObserver observer) {
         observers.remove(observer);
     }
@@ -639,7 +646,7 @@ public final class Keyspace {
                 .finish();
     }
 
-    /// The kept results.
+    @Override
     public KeptRows kept() {
         return kept;
     }
@@ -695,8 +702,8 @@ public final class Keyspace {
         state = WriteState.HELD;
     }
 
-    /// Writes all changes atomically with those since [#holdWrites], and with rows that are no part
-    /// of the state. Must be called between entries.
+    /// Also ends [#holdWrites].
+    @Override
     public void writeWith(WriteSet others) {
         others.rows()
                 .forEach((row, value) ->

@@ -342,6 +342,18 @@ public final class Rows {
         return end(expiryRow, PREFIX_BYTES + Long.BYTES + VSHARD_BYTES);
     }
 
+    /// A row's key without its group.
+    public static Bytes withoutGroup(Bytes row) {
+        return end(row, Long.BYTES);
+    }
+
+    /// The opposite of [#withoutGroup].
+    public Bytes withGroup(Bytes rest) {
+        ByteBuffer row = ByteBuffer.allocate(Long.BYTES + rest.length()).putLong(group);
+        rest.writeTo(row);
+        return finish(row);
+    }
+
     /// Key of a data row.
     public static Bytes keyOfData(Bytes dataRow) {
         return end(dataRow, PREFIX_BYTES + VSHARD_BYTES);

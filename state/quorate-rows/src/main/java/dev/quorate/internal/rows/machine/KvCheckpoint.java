@@ -6,7 +6,7 @@ import dev.quorate.internal.rows.keyspace.Rows;
 import dev.quorate.internal.rows.transfer.SnapshotRows;
 
 /// The rows of a group at one moment. Keeps a view of the engine open until it is closed.
-record KvCheckpoint(FrozenRows frozen) implements Checkpoint {
+public record KvCheckpoint(FrozenRows frozen) implements Checkpoint {
 
     @Override
     public void writeTo(SnapshotWriter out) {

@@ -73,7 +73,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
     private final int sweepMax;
     private final @Nullable StateFile file;
     private final KeyChanges changes;
-    private final KeyExport export;
+    private final KeyExport export = new KeyExport();
     private final Recordings recordings;
     private final List<Function<Keyspace, RowProgram>> factories;
     private volatile Keyspace keys;
@@ -129,7 +129,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         Disk files = setup.files();
         this.generations = new Generations(engine, group);
         this.recordings = new Recordings(engineReference, engine, group);
-        this.export = new KeyExport(engineReference, engine);
+
         if (engine.persistent()) {
             file = null;
             generations.dropOthers();
@@ -270,10 +270,10 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
             result =
                     ShardRows.execute(
                             command.command(),
-                            keys,
-                            changes,
-                            sweepMax,
-                            () -> recording = Recording.BEGINS_WITH_ARRIVAL);
+                            new MovedKeys(
+                                    keys,
+                                    sweepMax,
+                                    () -> recording = Recording.BEGINS_WITH_ARRIVAL));
         } else if (!command.command().isEmpty() && ArchiveTick.in(command.command()) == null) {
             result = execute(command);
         }
@@ -401,7 +401,7 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         try {
             if (ExportRequest.isOne(query)) {
                 engine.requireKept(keys.lastWrite());
-                return export.answer(ExportRequest.decode(query), generations.current(), keys);
+                return export.answer(ExportRequest.decode(query), this::exported);
             }
             if (GroupQuery.decode(query) instanceof RecordedQuery recorded) {
                 engine.requireKept(keys.lastWrite());
@@ -424,6 +424,15 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         Bytes reply = program.query(query, logMicros, context.nowMicros());
         engine.requireKept(keys.lastWrite());
         return reply;
+    }
+
+    private KeyExport.Frozen exported() {
+        return new KeyExport.Frozen(
+                keys.status(),
+                keys.status().keys() + keys.entities().count(),
+                engine.view(),
+                engineReference.another(),
+                generations.current());
     }
 
     @Override

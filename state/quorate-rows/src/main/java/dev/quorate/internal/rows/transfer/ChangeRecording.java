@@ -5,7 +5,7 @@ import dev.quorate.api.StateMachine.Remembered;
 import dev.quorate.api.TransactionStep;
 import dev.quorate.internal.backup.RowChange;
 import dev.quorate.internal.backup.TickMarker;
-import dev.quorate.internal.rows.keyspace.Keyspace;
+import dev.quorate.internal.rows.keyspace.ObservedRows;
 import dev.quorate.internal.rows.keyspace.RowObserver;
 import dev.quorate.internal.rows.keyspace.Rows;
 import dev.quorate.internal.shard.ShardRow;
@@ -106,8 +106,8 @@ public final class ChangeRecording implements RowObserver {
     }
 
     /// No later entry can give this time, or an earlier one, to a row (rule R33).
-    static long closedMicros(Keyspace keys) {
-        return Math.min(keys.status().stampMicros(), keys.locks().oldestMicros() - 1);
+    static long closedMicros(ObservedRows keys) {
+        return Math.min(keys.status().stampMicros(), keys.oldestLockMicros() - 1);
     }
 
     /// @param kept results that the group keeps; those of moves say what it owns

@@ -5,7 +5,7 @@ import dev.quorate.api.ShardedStateMachine.Copy;
 import dev.quorate.api.ShardedStateMachine.Piece;
 import dev.quorate.internal.rows.engine.Engine;
 import dev.quorate.internal.rows.keyspace.KeyChanges;
-import dev.quorate.internal.rows.keyspace.Keyspace;
+import dev.quorate.internal.rows.keyspace.ObservedRows;
 import dev.quorate.internal.rows.keyspace.RowObserver;
 import dev.quorate.internal.rows.keyspace.Rows;
 import dev.quorate.internal.service.KeyHistory;
@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -49,8 +50,8 @@ public final class KeyCopy implements Copy, RowObserver {
     private final VShardId vshard;
     private final Engine engine;
     private final Rows rows;
-    private final Keyspace keys;
-    private final KeyChanges history;
+    private final ObservedRows keys;
+    private final @Nullable KeyChanges history;
     private final BooleanSupplier isArchived;
     private boolean hasToldOfArchive;
     private KeyHistory.@Nullable Export export;
@@ -65,12 +66,13 @@ public final class KeyCopy implements Copy, RowObserver {
     private long goalBytes = Long.MAX_VALUE;
     private int slowPieces;
 
+    /// @param history null for rows that nobody can watch
     public KeyCopy(
             VShardId vshard,
             Engine engine,
             Rows rows,
-            Keyspace keys,
-            KeyChanges history,
+            ObservedRows keys,
+            @Nullable KeyChanges history,
             BooleanSupplier isArchived) {
         this.isArchived = isArchived;
         this.history = history;
@@ -84,8 +86,10 @@ public final class KeyCopy implements Copy, RowObserver {
 
     @Override
     public void belongsTo(ShardedStateMachine.Move move) {
-        export = history.export(vshard, move);
-        entityExport = history.exportEntities(vshard, move);
+        if (history != null) {
+            export = history.export(vshard, move);
+            entityExport = history.exportEntities(vshard, move);
+        }
     }
 
     private Bytes start(int ofKind) {
@@ -188,19 +192,17 @@ public final class KeyCopy implements Copy, RowObserver {
     }
 
     /// Stores the rows of a piece.
-    ///
-    /// @param archived runs if the source records changes for the archive
-    static void load(Bytes piece, Keyspace into, KeyChanges history, Runnable archived) {
+    static void load(Bytes piece, ShardRows.Target into) {
         BytesReader in = new BytesReader(piece);
         while (in.hasMore()) {
             Bytes suffix = in.bytes();
             Bytes value = in.u8() == 0 ? null : in.bytes();
             if (suffix.equals(CHANGES) && value != null) {
-                history.receive(value);
+                Objects.requireNonNull(into.history()).receive(value);
             } else if (suffix.equals(ENTITY_EVENTS) && value != null) {
-                history.receiveEntities(value);
+                Objects.requireNonNull(into.history()).receiveEntities(value);
             } else if (suffix.isEmpty()) {
-                archived.run();
+                into.arrivesArchived();
             } else {
                 into.load(suffix, value);
             }

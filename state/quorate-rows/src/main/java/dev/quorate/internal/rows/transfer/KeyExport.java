@@ -4,20 +4,17 @@ import dev.quorate.internal.read.ExportRequest;
 import dev.quorate.internal.read.HeldViews;
 import dev.quorate.internal.rows.engine.Engine;
 import dev.quorate.internal.rows.engine.EngineReference;
-import dev.quorate.internal.rows.keyspace.Keyspace;
 import dev.quorate.internal.rows.keyspace.Rows;
 import dev.quorate.internal.rows.keyspace.Status;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
+import java.util.function.Supplier;
 
 /// The export of a group's keys for a backup, a few at a time. One lane owns it.
 public final class KeyExport implements AutoCloseable {
     /// Four exports are kept, so that backups on different nodes do not end each other.
     private static final HeldViews.Kind<Frozen> KIND =
             new HeldViews.Kind<>(Frozen.class, 4, ExportRequest.LEASE_NANOS);
-
-    private final EngineReference engineReference;
-    private final Engine engine;
 
     /// The time of the last entry or query. It is the clock of `own`.
     private long lastMicros;
@@ -29,7 +26,9 @@ public final class KeyExport implements AutoCloseable {
     private HeldViews views = own;
 
     /// A kept state.
-    private record Frozen(
+    ///
+    /// @param keys see [dev.quorate.api.StateExport#keys]
+    public record Frozen(
             Status status, long keys, Engine.View view, EngineReference engineReference, Rows rows)
             implements HeldViews.View {
         @Override
@@ -39,33 +38,18 @@ public final class KeyExport implements AutoCloseable {
         }
     }
 
-    /// @param engine the group's view of the engine, with its unwritten rows
-    public KeyExport(EngineReference engineReference, Engine engine) {
-        this.engineReference = engineReference;
-        this.engine = engine;
-    }
-
     /// See [HeldViews.Holder].
     public void holdViewsIn(HeldViews ofLane) {
         views = ofLane;
     }
 
     /// Answers a request.
-    public Bytes answer(ExportRequest request, Rows rows, Keyspace keys) {
-        Status status = keys.status();
+    ///
+    /// @param present opens a view of the present state
+    public Bytes answer(ExportRequest request, Supplier<Frozen> present) {
         return switch (request) {
             case ExportRequest.Open(long number) -> {
-                Frozen open =
-                        views.open(
-                                KIND,
-                                number,
-                                () ->
-                                        new Frozen(
-                                                status,
-                                                status.keys() + keys.entities().count(),
-                                                engine.view(),
-                                                engineReference.another(),
-                                                rows));
+                Frozen open = views.open(KIND, number, present);
                 yield new ExportRequest.Opened(open.keys, open.status.stampMicros()).encode();
             }
             case ExportRequest.Read read -> {

@@ -3,7 +3,7 @@ package dev.quorate.internal.rows.transfer;
 import dev.quorate.internal.backup.TickMarker;
 import dev.quorate.internal.read.RecordedQuery;
 import dev.quorate.internal.rows.engine.WriteSet;
-import dev.quorate.internal.rows.keyspace.Keyspace;
+import dev.quorate.internal.rows.keyspace.ObservedRows;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,7 +37,7 @@ final class LogRecording {
     /// From a tick that was applied since the last write; otherwise 0.
     private long archivedMicros;
 
-    private LogRecording(long number, StoredRecording stored, AtomicLong total, Keyspace keys) {
+    private LogRecording(long number, StoredRecording stored, AtomicLong total, ObservedRows keys) {
         this.number = number;
         this.stored = stored;
         this.total = total;
@@ -49,7 +49,7 @@ final class LogRecording {
     /// @param total size of all recordings of the node
     /// @param mayHaveOwned see [OwnershipHistory]
     static LogRecording begin(
-            StoredRecording stored, AtomicLong total, Keyspace keys, boolean mayHaveOwned) {
+            StoredRecording stored, AtomicLong total, ObservedRows keys, boolean mayHaveOwned) {
         LogRecording recording = new LogRecording(keys.status().index(), stored, total, keys);
         recording.begunMicros = keys.status().stampMicros();
         recording.isFromFirstMove = !mayHaveOwned;
@@ -57,7 +57,8 @@ final class LogRecording {
     }
 
     /// Continues the recording that an earlier process has stored; null if there is none.
-    static @Nullable LogRecording resume(StoredRecording stored, AtomicLong total, Keyspace keys) {
+    static @Nullable LogRecording resume(
+            StoredRecording stored, AtomicLong total, ObservedRows keys) {
         BytesReader in = stored.load(keys.status().index());
         if (in == null) {
             return null;
@@ -87,7 +88,7 @@ final class LogRecording {
     }
 
     /// Records the marker of the tick that was just applied.
-    void mark(long mark, Keyspace keys) {
+    void mark(long mark, ObservedRows keys) {
         isMarked = true;
         changes.mark(
                 new TickMarker(
@@ -99,14 +100,14 @@ final class LogRecording {
 
     /// An entry was applied and written. The recording is complete once the transactions have ended
     /// that may have written rows ahead before it began.
-    void applied(Keyspace keys) {
-        if (completeAfterMicros == Long.MAX_VALUE && keys.locks().oldestMicros() > begunMicros) {
+    void applied(ObservedRows keys) {
+        if (completeAfterMicros == Long.MAX_VALUE && keys.oldestLockMicros() > begunMicros) {
             completeAfterMicros = keys.status().stampMicros();
         }
     }
 
     /// Stores the changes of the entries since the last call, atomically with their rows.
-    void write(Keyspace keys) {
+    void write(ObservedRows keys) {
         WriteSet set = new WriteSet();
         dropOldest(set);
         long before = stored.bytes();
@@ -165,7 +166,7 @@ final class LogRecording {
     }
 
     /// The changes after a time, in the order in which they were written.
-    RecordedQuery.Page read(RecordedQuery query, Keyspace keys) {
+    RecordedQuery.Page read(RecordedQuery query, ObservedRows keys) {
         long from = query.recording() == number ? query.from() : 0;
         long next = Math.max(from, stored.first());
         long partClosedMicros = 0;

@@ -1,6 +1,6 @@
 package dev.quorate.internal.rows.transfer;
 
-import dev.quorate.internal.rows.keyspace.Keyspace;
+import dev.quorate.internal.rows.keyspace.ObservedRows;
 import dev.quorate.internal.shard.ShardRow;
 import dev.quorate.types.Bytes;
 
@@ -12,7 +12,7 @@ public final class OwnershipHistory {
     private boolean mayHaveOwned;
 
     /// Begins with a stored state.
-    public void load(Keyspace keys) {
+    public void load(ObservedRows keys) {
         mayHaveOwned = false;
         keys.kept().visitShardRows((row, _) -> mayHaveOwned |= mayFollowOwnership(row));
     }

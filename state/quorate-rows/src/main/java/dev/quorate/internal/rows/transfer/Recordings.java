@@ -7,7 +7,7 @@ import dev.quorate.internal.read.RecordedQuery;
 import dev.quorate.internal.rows.engine.Engine;
 import dev.quorate.internal.rows.engine.EngineReference;
 import dev.quorate.internal.rows.engine.WriteSet;
-import dev.quorate.internal.rows.keyspace.Keyspace;
+import dev.quorate.internal.rows.keyspace.ObservedRows;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import java.util.OptionalLong;
@@ -50,7 +50,7 @@ public final class Recordings {
     }
 
     /// Begins with a stored state, and continues the recording that was stored with it.
-    public void open(Keyspace keys) {
+    public void open(ObservedRows keys) {
         ownership.load(keys);
         LogRecording stored =
                 LogRecording.resume(
@@ -83,7 +83,7 @@ public final class Recordings {
     ///
     /// @param tick the entry's command, if it is one
     /// @param isArrival whether the entry brings a vShard from a group that records
-    public void applied(@Nullable ArchiveTick tick, boolean isArrival, Keyspace keys) {
+    public void applied(@Nullable ArchiveTick tick, boolean isArrival, ObservedRows keys) {
         if (tick != null && tick.bytesMax() <= 0) {
             end(keys);
         } else if (tick != null) {
@@ -108,7 +108,7 @@ public final class Recordings {
                 : (free.getAsLong() + shared.recordedBytes().get()) / DISK_DIVISOR;
     }
 
-    private LogRecording ofLog(Keyspace keys) {
+    private LogRecording ofLog(ObservedRows keys) {
         LogRecording open = ofLog;
         if (open == null) {
             StoredRecording.remove(engine, group);
@@ -124,7 +124,7 @@ public final class Recordings {
         return open;
     }
 
-    private void observe(ChangeRecording recording, Keyspace keys) {
+    private void observe(ChangeRecording recording, ObservedRows keys) {
         keys.observe(recording);
         idleMicros = 0;
     }
@@ -135,7 +135,7 @@ public final class Recordings {
     }
 
     /// Writes the applied entries together with their recorded changes.
-    public void write(Keyspace keys) {
+    public void write(ObservedRows keys) {
         if (ofLog == null) {
             keys.writeWith(new WriteSet());
         } else {
@@ -144,7 +144,7 @@ public final class Recordings {
     }
 
     /// Reads the changes of the log's recording, or the heartbeat.
-    public Bytes answer(RecordedQuery query, Keyspace keys) {
+    public Bytes answer(RecordedQuery query, ObservedRows keys) {
         if (query.isOfHeartbeat()) {
             return heartbeat.encode();
         }
@@ -152,7 +152,7 @@ public final class Recordings {
     }
 
     /// Ends a recording that the archive has not used for a while.
-    public void endIfIdle(Keyspace keys, long nowMicros) {
+    public void endIfIdle(ObservedRows keys, long nowMicros) {
         if (ofLog != null) {
             idleMicros += Math.clamp(nowMicros - lastMicros, 0, STEP_MICROS_MAX);
             lastMicros = Math.max(lastMicros, nowMicros);
@@ -163,7 +163,7 @@ public final class Recordings {
     }
 
     /// Ends the recording, and removes its rows.
-    public void end(Keyspace keys) {
+    public void end(ObservedRows keys) {
         boolean isStored = ofLog != null;
         release(keys);
         if (isStored) {
@@ -180,7 +180,7 @@ public final class Recordings {
     }
 
     /// Stops recording; the stored rows remain for the next process.
-    public void release(Keyspace keys) {
+    public void release(ObservedRows keys) {
         if (ofLog != null) {
             keys.ignore(ofLog.changes());
             ofLog.release();

@@ -1,13 +1,14 @@
 package dev.quorate.internal.rows.transfer;
 
 import dev.quorate.api.StateMachine.Remembered;
+import dev.quorate.internal.rows.keyspace.KeptRows;
 import dev.quorate.internal.rows.keyspace.KeyChanges;
-import dev.quorate.internal.rows.keyspace.Keyspace;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.VShardId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The commands that store and remove the keys of a vShard that moves between groups. They are
 /// created when the entry of the move is applied, and are not in logs themselves.
@@ -24,6 +25,23 @@ public final class ShardRows {
     private static final Bytes MORE = Bytes.wrap(new byte[] {1});
 
     private ShardRows() {}
+
+    /// The state that these commands change.
+    public interface Target {
+        /// Stores a row, which has no group and generation; a null value removes it.
+        void load(Bytes suffix, @Nullable Bytes value);
+
+        /// Removes some rows of a vShard, and returns whether there may be more.
+        boolean remove(VShardId vshard);
+
+        KeptRows kept();
+
+        /// Null if nobody can watch the rows.
+        @Nullable KeyChanges history();
+
+        /// A piece comes from a group that records changes for the archive, so this one must, too.
+        void arrivesArchived();
+    }
 
     public static boolean isCommand(Bytes command) {
         return !command.isEmpty() && command.at(0) == FORMAT;
@@ -43,21 +61,15 @@ public final class ShardRows {
     }
 
     /// Executes one of these commands.
-    ///
-    /// @param removedMax rows that one command removes
-    /// @param archived runs if a piece comes from a group that records changes for the archive
-    public static Bytes execute(
-            Bytes command, Keyspace keys, KeyChanges changes, int removedMax, Runnable archived) {
+    public static Bytes execute(Bytes command, Target target) {
         BytesReader in = new BytesReader(command);
         in.u8();
         if (in.u8() == REMOVE) {
-            VShardId vshard = new VShardId(in.i32());
-            changes.removed(vshard);
-            return keys.removeShard(vshard, removedMax) ? MORE : Bytes.EMPTY;
+            return target.remove(new VShardId(in.i32())) ? MORE : Bytes.EMPTY;
         }
-        KeyCopy.load(in.bytes(), keys, changes, archived);
+        KeyCopy.load(in.bytes(), target);
         for (int left = in.count(8); left > 0; left--) {
-            keys.kept().remember(in.bytes(), in.bytes());
+            target.kept().remember(in.bytes(), in.bytes());
         }
         return Bytes.EMPTY;
     }

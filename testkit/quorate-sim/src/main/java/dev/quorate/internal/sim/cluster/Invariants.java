@@ -212,6 +212,7 @@ public final class Invariants {
                     NodeInput.ChangeMembers _,
                     NodeInput.Transfer _,
                     NodeInput.Drain _,
+                    NodeInput.CatalogApplied _,
                     NodeInput.Answered _,
                     NodeInput.QueryFailed _,
                     NodeInput.ShardCopied _,

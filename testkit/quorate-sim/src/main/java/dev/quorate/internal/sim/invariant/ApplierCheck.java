@@ -69,6 +69,10 @@ public final class ApplierCheck implements MetadataApplier, MetadataListener {
                         "%s: an applier gets entry %d after %d"
                                 .formatted(node, entry.index(), cache.appliedIndex()));
             }
+            if (MetadataBacklog.replacesCatalog(entry)) {
+                throw world.unsafe(
+                        node + ": an applier gets a restored catalog as entry " + entry.index());
+            }
             new CacheApplier(cache, this).apply(List.of(entry));
         }
         return cache.appliedIndex();

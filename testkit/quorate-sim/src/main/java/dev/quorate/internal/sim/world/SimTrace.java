@@ -148,6 +148,7 @@ public final class SimTrace {
             case NodeInput.ChangeMembers change -> change.toString().hashCode();
             case NodeInput.Transfer transfer -> transfer.toString().hashCode();
             case NodeInput.Drain() -> 179;
+            case NodeInput.CatalogApplied(long index) -> index * 1_009;
             case NodeInput.QueryFailed failed -> failed.requestId() * 181;
             case NodeInput.SnapshotTaken taken ->
                     taken.group().value() * 191 + taken.sha256().hashCode();

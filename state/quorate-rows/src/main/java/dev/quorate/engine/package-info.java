@@ -1,0 +1,3 @@
+/// Puts a storage engine on a cluster: implement [dev.quorate.engine.RowEngine], and start the
+/// nodes with [dev.quorate.engine.RowEngines].
+package dev.quorate.engine;

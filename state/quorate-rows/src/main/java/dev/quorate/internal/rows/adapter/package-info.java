@@ -1,0 +1,3 @@
+/// Runs an application's `RowEngine` as a state machine (rules H5 and H6), with the moves,
+/// snapshots, backups and recordings that the store has. Start with `EngineMachine`.
+package dev.quorate.internal.rows.adapter;

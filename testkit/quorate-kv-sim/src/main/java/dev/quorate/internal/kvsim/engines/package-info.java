@@ -1,0 +1,2 @@
+/// An application's storage engine on a simulated cluster. Start with `SimEngines`.
+package dev.quorate.internal.kvsim.engines;

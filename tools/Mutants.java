@@ -49,6 +49,7 @@ final class Mutants {
                     "cluster/quorate-node",
                     "state/quorate-backup",
                     "state/quorate-entities",
+                    "state/quorate-indexes",
                     "access/quorate-admin",
                     "dev/cluster-scenarios",
                     "dev/scenarios",

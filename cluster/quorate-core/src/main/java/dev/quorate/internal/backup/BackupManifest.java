@@ -4,6 +4,7 @@ import dev.quorate.internal.metadata.ClosedState;
 import dev.quorate.internal.metadata.MetadataCodec;
 import dev.quorate.internal.metadata.ServiceVersions;
 import dev.quorate.internal.read.ExportRequest;
+import dev.quorate.metadata.CatalogHistory;
 import dev.quorate.metadata.ClientChange;
 import dev.quorate.metadata.MetadataView;
 import dev.quorate.metadata.RestoreState;
@@ -30,20 +31,23 @@ import org.jspecify.annotations.Nullable;
 /// @param undivided the groups with undivided data, which is among the rows of their lowest vShard
 /// @param shapes of the types of entities, as group 0 stores them
 /// @param timedLocks that a closed source leaves to its standby, as encoded entries; otherwise none
+/// @param catalogMicros in a segment, the log time of each entry of the catalog; 0 for its
+///   checkpoint
 public record BackupManifest(
         List<String> formats,
         List<GroupId> owners,
         List<GroupId> undivided,
         SavedMetadata metadata,
         SortedMap<String, Bytes> shapes,
-        List<Bytes> timedLocks) {
+        List<Bytes> timedLocks,
+        List<Long> catalogMicros) {
     /// A manifest without shapes.
     public BackupManifest(
             List<String> formats,
             List<GroupId> owners,
             List<GroupId> undivided,
             SavedMetadata metadata) {
-        this(formats, owners, undivided, metadata, new TreeMap<>(), List.of());
+        this(formats, owners, undivided, metadata, new TreeMap<>(), List.of(), List.of());
     }
 
     /// Begins the formats of machines that store tables.
@@ -179,7 +183,8 @@ public record BackupManifest(
     public BackupManifest withoutEntities(Set<String> retired) {
         List<String> rest =
                 formats.stream().filter(one -> !retired.contains(entityOf(one))).toList();
-        return new BackupManifest(rest, owners, undivided, metadata, shapes, timedLocks);
+        return new BackupManifest(
+                rest, owners, undivided, metadata, shapes, timedLocks, catalogMicros);
     }
 
     /// The entity type that a format names; empty for any other format.
@@ -203,6 +208,30 @@ public record BackupManifest(
                 .toList();
     }
 
+    /// The [#catalogMicros] for a view.
+    public static List<Long> catalogMicrosIn(MetadataView view) {
+        CatalogHistory history = view.catalog();
+        List<Long> times =
+                new ArrayList<>(history.checkpoint().isEmpty() ? List.of() : List.of(0L));
+        history.entriesAfter(history.begins()).forEach(entry -> times.add(entry.stampMicros()));
+        return times;
+    }
+
+    /// The catalog at a moment within this manifest's segment, so that no restored row lacks its
+    /// DDL.
+    ///
+    /// @param earlier the catalog of the segment before. It is the result if this one has no times,
+    ///   or has a new checkpoint that may include changes after the moment
+    public List<Bytes> catalogAt(long micros, List<Bytes> earlier) {
+        int count = (int) catalogMicros.stream().takeWhile(one -> one <= micros).count();
+        List<Bytes> until =
+                metadata.catalog().subList(0, Math.min(count, metadata.catalog().size()));
+        boolean hasChange = !until.isEmpty() && catalogMicros.get(until.size() - 1) > 0;
+        boolean isWithinEarlier =
+                until.size() <= earlier.size() && earlier.subList(0, until.size()).equals(until);
+        return hasChange && !isWithinEarlier ? until : earlier;
+    }
+
     /// Encodes the manifest, as described in `docs/formats/backup.md`.
     public Bytes encode() {
         BytesWriter out = new BytesWriter().list(formats.stream().map(Bytes::utf8).toList());
@@ -211,12 +240,16 @@ public record BackupManifest(
             groups.forEach(group -> out.i64(group.value()));
         }
         metadata.write(out);
-        if (!shapes.isEmpty() || !timedLocks.isEmpty()) {
+        if (!shapes.isEmpty() || !timedLocks.isEmpty() || !catalogMicros.isEmpty()) {
             out.i32(shapes.size());
             shapes.forEach((type, shape) -> out.text(type).bytes(shape));
         }
-        if (!timedLocks.isEmpty()) {
+        if (!timedLocks.isEmpty() || !catalogMicros.isEmpty()) {
             out.list(timedLocks);
+        }
+        if (!catalogMicros.isEmpty()) {
+            out.i32(catalogMicros.size());
+            catalogMicros.forEach(out::i64);
         }
         return out.finish();
     }
@@ -230,7 +263,16 @@ public record BackupManifest(
                 groups(in),
                 SavedMetadata.read(in),
                 shapes(in),
-                in.hasMore() ? in.list() : List.of());
+                in.hasMore() ? in.list() : List.of(),
+                times(in));
+    }
+
+    private static List<Long> times(BytesReader in) {
+        List<Long> times = new ArrayList<>();
+        for (int left = in.hasMore() ? in.count(Long.BYTES) : 0; left > 0; left--) {
+            times.add(in.i64());
+        }
+        return times;
     }
 
     private static SortedMap<String, Bytes> shapes(BytesReader in) {

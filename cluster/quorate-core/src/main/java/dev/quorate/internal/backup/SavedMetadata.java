@@ -115,6 +115,11 @@ public record SavedMetadata(
         return new SavedMetadata(catalog, all, sequences, floors);
     }
 
+    /// This metadata with another catalog.
+    public SavedMetadata withCatalog(List<Bytes> other) {
+        return new SavedMetadata(other, settings, sequences, floors);
+    }
+
     /// This metadata without the numbers that its cluster, or an earlier copy of that, may have
     /// issued since: see [IssuedNumbers#gapAt].
     public SavedMetadata skippingNumbers(long nowMicros) {

@@ -167,7 +167,7 @@ final class RequestCheck {
                     Code.INVALID,
                     Retry.NEVER,
                     /* leader= */ null,
-                    "the version of the command cannot be determined: " + failure);
+                    "the state machine's factory refuses the command: " + failure);
         }
         // the version only rises, and the other node may have seen that earlier than this one
         boolean isChecked = isForwarded && needed != StateMachineFactory.UNKNOWN_VERSION;

@@ -3,9 +3,12 @@ package dev.quorate.internal.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.metadata.Founding;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.VShardId;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class BackupManifestTest {
@@ -29,6 +32,27 @@ class BackupManifestTest {
     void undividedDataIsLoadedFirst() {
         assertThat(undivided.rounds().getFirst()).containsExactly(new VShardId(2));
         assertThat(undivided.rounds().getLast()).hasSize(VShardId.COUNT - 1);
+    }
+
+    @Test
+    void aMomentHasTheChangesOfTheCatalogUpToIt() {
+        List<Bytes> all = Stream.of("checkpoint", "create", "alter").map(Bytes::utf8).toList();
+        BackupManifest written =
+                new BackupManifest(
+                        FORMATS,
+                        owners(4),
+                        List.of(),
+                        SavedMetadata.NONE.withCatalog(all),
+                        new TreeMap<>(),
+                        List.of(),
+                        List.of(0L, 10L, 20L));
+        BackupManifest segment = BackupManifest.decode(written.encode());
+        List<Bytes> earlier = List.of(Bytes.utf8("replaced by the checkpoint"));
+
+        assertThat(segment.catalogAt(9, earlier)).isEqualTo(earlier);
+        assertThat(segment.catalogAt(10, earlier)).isEqualTo(all.subList(0, 2));
+        assertThat(segment.catalogAt(20, earlier)).isEqualTo(all);
+        assertThat(undivided.catalogAt(20, earlier)).isEqualTo(earlier);
     }
 
     @Test

@@ -165,12 +165,14 @@ public abstract class SimArchive {
                 "the restore",
                 Duration.ofSeconds(30),
                 () ->
-                        isLoaded.get()
-                                        && RestoreState.in(
-                                                        new ClusterRest(program).view().settings())
-                                                == null
+                        isLoaded.get() && showsNoRestore(new ClusterRest(program).view())
                                 ? ""
                                 : "it has not ended");
+    }
+
+    /// The view is empty while all nodes are starting.
+    private static boolean showsNoRestore(MetadataView view) {
+        return view.founded() && RestoreState.in(view.settings()) == null;
     }
 
     private static void load(StoreProcess process, Backup backup, AtomicBoolean isLoaded) {

@@ -47,7 +47,8 @@ final class CurrentManifest {
                                     List.of(),
                                     SavedMetadata.of(view),
                                     shapes,
-                                    BackupManifest.timedLocksIn(view)),
+                                    BackupManifest.timedLocksIn(view),
+                                    BackupManifest.catalogMicrosIn(view)),
                             nowNanos);
             known = last;
         }

@@ -143,7 +143,8 @@ public final class ClusterExport {
                     List.copyOf(undivided),
                     SavedMetadata.of(metadata),
                     ProgramSchemas.forBackup(metadata),
-                    /* timedLocks= */ List.of());
+                    /* timedLocks= */ List.of(),
+                    /* catalogMicros= */ List.of());
         }
 
         private Cut open(List<GroupId> groupOfVShard) {

@@ -75,7 +75,7 @@ public final class ClusterImport {
                 " Restored settings: %d; sequences: %d. "
                                 .formatted(saved.settings().size(), saved.sequences().size())
                         + (SavedMetadata.of(target.state().view()).catalog().equals(saved.catalog())
-                                ? "The catalog is that of the backup."
+                                ? "The catalog is restored."
                                 : "Warning: the catalog has changes of this cluster, which are"
                                         + " kept.");
         if (!manifest.undivided().isEmpty()) {

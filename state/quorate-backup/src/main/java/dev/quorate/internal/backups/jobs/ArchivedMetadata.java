@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param users null if they were not saved
 /// @param manifest its formats and shapes cover all rows up to the moment
-/// @param saved as of the last segment that ends by the moment, with the pauses of the next one
+/// @param saved as of the last segment that ends by the moment, with the pauses of the next one,
+///   and its changes of the catalog up to the moment
 record ArchivedMetadata(@Nullable SavedUsers users, BackupManifest manifest, SavedMetadata saved) {
     /// Reads the changes after a verified backup, up to a log time.
     static ArchivedMetadata at(StoredBackup backup, StoredBackup.Content content, long micros)
@@ -40,8 +41,9 @@ record ArchivedMetadata(@Nullable SavedUsers users, BackupManifest manifest, Sav
                     break;
                 }
             }
+            SavedMetadata saved = before.metadata().withPausesOf(latest.metadata());
             return new ArchivedMetadata(
-                    users, ofRows, before.metadata().withPausesOf(latest.metadata()));
+                    users, ofRows, saved.withCatalog(latest.catalogAt(micros, saved.catalog())));
         }
     }
 }

@@ -103,7 +103,8 @@ final class SqliteEngineCost {
                                 ? Bytes.EMPTY
                                 : engine.execute(one.command(), this));
                 one.forget().forEach(name -> engine.remove(RowEngine.OPAQUE, name));
-                if (one.rememberAs() instanceof Bytes name) {
+                Bytes name = one.rememberAs();
+                if (name != null) {
                     engine.put(RowEngine.OPAQUE, name, results.getLast());
                 }
                 applied = one.index();

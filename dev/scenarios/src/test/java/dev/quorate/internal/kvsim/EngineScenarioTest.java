@@ -12,6 +12,7 @@ class EngineScenarioTest {
     @ParameterizedTest
     @EnumSource
     void aSeedGivesTheSameRunEachTime(EngineScenario scenario) {
-        assertThat(scenario.run(6)).isEqualTo(scenario.run(6));
+        var first = scenario.run(6);
+        assertThat(scenario.run(6)).isEqualTo(first);
     }
 }

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,11 +30,11 @@ public class ListEngine implements RowEngine {
 
     private final Path file;
     private final Witness witness;
-    private final Map<Integer, TreeMap<Bytes, Bytes>> rows;
+    private final Map<Integer, NavigableMap<Bytes, Bytes>> rows;
 
     /// Sees each command.
     public interface Witness {
-        /// @param version 0 for none
+        /// The version is 0 for none.
         void executed(long number, long version, long stampMicros);
     }
 
@@ -94,7 +95,7 @@ public class ListEngine implements RowEngine {
         Bytes list = Bytes.utf8("list " + number % LISTS);
         for (VShardId vshard : vshardsIn(command, 2)) {
             if (StoreDraws.VSHARDS.contains(vshard)) {
-                TreeMap<Bytes, Bytes> own = of(rows, vshard.value());
+                NavigableMap<Bytes, Bytes> own = of(rows, vshard.value());
                 own.merge(
                         list,
                         text(List.of(number)),
@@ -112,12 +113,13 @@ public class ListEngine implements RowEngine {
         return text(numbersIn(of(rows, numbers(query).getFirst().intValue())));
     }
 
-    private static TreeMap<Bytes, Bytes> of(Map<Integer, TreeMap<Bytes, Bytes>> all, int vshard) {
+    private static NavigableMap<Bytes, Bytes> of(
+            Map<Integer, NavigableMap<Bytes, Bytes>> all, int vshard) {
         return all.computeIfAbsent(vshard, _ -> new TreeMap<>(Bytes::compareUnsigned));
     }
 
     private static void scan(
-            Map<Integer, TreeMap<Bytes, Bytes>> all, int vshard, Bytes from, Visitor visitor) {
+            Map<Integer, NavigableMap<Bytes, Bytes>> all, int vshard, Bytes from, Visitor visitor) {
         if (all.containsKey(vshard)) {
             var _ =
                     of(all, vshard).tailMap(from).entrySet().stream()
@@ -152,8 +154,8 @@ public class ListEngine implements RowEngine {
         }
     }
 
-    private Map<Integer, TreeMap<Bytes, Bytes>> committed() {
-        Map<Integer, TreeMap<Bytes, Bytes>> all = new TreeMap<>();
+    private Map<Integer, NavigableMap<Bytes, Bytes>> committed() {
+        Map<Integer, NavigableMap<Bytes, Bytes>> all = new TreeMap<>();
         try {
             BytesReader in =
                     new BytesReader(
@@ -171,7 +173,7 @@ public class ListEngine implements RowEngine {
 
     @Override
     public View view() {
-        Map<Integer, TreeMap<Bytes, Bytes>> frozen = committed();
+        Map<Integer, NavigableMap<Bytes, Bytes>> frozen = committed();
         return new View() {
             @Override
             public void scan(int vshard, Bytes from, Visitor visitor) {

@@ -29,7 +29,7 @@ public final class EngineMachine
         implements ShardedStateMachine, Viewable<ViewHandle>, HeldViews.Holder {
     private final EngineProgram program;
     private final GroupId group;
-    private final GroupFiles files;
+    private final EngineDirectories files;
     private final AtomicLong recordedBytes;
     private final RowLayout layout;
     private final KeyExport export = new KeyExport();
@@ -41,7 +41,10 @@ public final class EngineMachine
 
     /// @param recordedBytes see [EngineReference#recordedBytes]
     EngineMachine(
-            EngineProgram program, GroupId group, GroupFiles files, AtomicLong recordedBytes) {
+            EngineProgram program,
+            GroupId group,
+            EngineDirectories files,
+            AtomicLong recordedBytes) {
         this.program = program;
         this.group = group;
         this.files = files;

@@ -22,12 +22,12 @@ public final class EngineStorage implements StateMachineFactory {
 
     @Override
     public EngineMachine open(GroupId group) {
-        return new EngineMachine(program, group, GroupFiles.of(root, group), recordedBytes);
+        return new EngineMachine(program, group, EngineDirectories.of(root, group), recordedBytes);
     }
 
     /// Copies the files of a group, as a crash would leave them. Its engine must be idle.
     public void copyTo(EngineStorage target, GroupId group) {
-        GroupFiles.of(root, group).copyTo(GroupFiles.of(target.root, group));
+        EngineDirectories.of(root, group).copyTo(EngineDirectories.of(target.root, group));
     }
 
     @Override
@@ -37,20 +37,20 @@ public final class EngineStorage implements StateMachineFactory {
 
     @Override
     public Optional<List<GroupId>> storedGroups() {
-        return Optional.of(GroupFiles.groupsIn(root));
+        return Optional.of(EngineDirectories.groupsIn(root));
     }
 
     @Override
     public void discard(GroupId group) {
-        GroupFiles.of(root, group).remove();
+        EngineDirectories.of(root, group).remove();
     }
 
     @Override
     public void keepOnly(List<GroupId> hosted) {
-        GroupFiles.groupsIn(root).stream()
+        EngineDirectories.groupsIn(root).stream()
                 .filter(group -> !hosted.contains(group))
                 .forEach(this::discard);
-        GroupFiles.deleteLeftovers(root);
+        EngineDirectories.deleteLeftovers(root);
     }
 
     @Override

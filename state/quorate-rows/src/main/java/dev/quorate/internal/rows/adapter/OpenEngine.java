@@ -34,7 +34,7 @@ final class OpenEngine implements Engine {
     private static final int FULL_RETRIES = 10;
 
     private final RowEngine engine;
-    private final GroupFiles files;
+    private final EngineDirectories files;
     private final Path directory;
     private final RowLayout layout;
     private final List<EngineView> views = new ArrayList<>();
@@ -47,7 +47,7 @@ final class OpenEngine implements Engine {
     private volatile boolean isReplaced;
     private volatile boolean isClosed;
 
-    OpenEngine(EngineProgram program, GroupFiles files, Path directory, RowLayout layout) {
+    OpenEngine(EngineProgram program, EngineDirectories files, Path directory, RowLayout layout) {
         this.files = files;
         this.directory = directory;
         this.layout = layout;

@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 public final class StoppedEngines implements StoppedMachines {
     private final EngineProgram program;
     private final Optional<Catalog.Listener> listener;
-    private final Map<GroupFiles, EngineMachine> copies = new LinkedHashMap<>();
+    private final Map<EngineDirectories, EngineMachine> copies = new LinkedHashMap<>();
 
     public StoppedEngines(EngineProgram program, Optional<Catalog.Listener> listener) {
         this.program = program;
@@ -36,12 +36,12 @@ public final class StoppedEngines implements StoppedMachines {
     @Override
     public StateMachine scratch(QuorateConfig config, GroupId group) {
         Path engines = new NodeDirectory(config.directory()).engine();
-        GroupFiles own = GroupFiles.of(engines, group);
+        EngineDirectories own = EngineDirectories.of(engines, group);
         return open(
                 group,
                 own.using(() ->
                         Files.createTempDirectory(
-                                Files.createDirectories(engines), GroupFiles.SCRATCH)),
+                                Files.createDirectories(engines), EngineDirectories.SCRATCH)),
                 own::copyTo);
     }
 
@@ -54,10 +54,10 @@ public final class StoppedEngines implements StoppedMachines {
         }
     }
 
-    private StateMachine open(GroupId group, Path directory, Consumer<GroupFiles> fill) {
+    private StateMachine open(GroupId group, Path directory, Consumer<EngineDirectories> fill) {
         // the disk need not have room for the copies that were closed
         release(EngineMachine::isClosed);
-        GroupFiles files = new GroupFiles(directory);
+        EngineDirectories files = new EngineDirectories(directory);
         try {
             fill.accept(files);
             EngineMachine machine = new EngineMachine(program, group, files, new AtomicLong());

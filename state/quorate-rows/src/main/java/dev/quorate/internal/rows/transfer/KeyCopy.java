@@ -66,7 +66,7 @@ public final class KeyCopy implements Copy, RowObserver {
     private long goalBytes = Long.MAX_VALUE;
     private int slowPieces;
 
-    /// @param history null for rows that nobody can watch
+    /// @param history null for rows that no caller can watch
     public KeyCopy(
             VShardId vshard,
             Engine engine,

@@ -36,7 +36,7 @@ public final class ShardRows {
 
         KeptRows kept();
 
-        /// Null if nobody can watch the rows.
+        /// Null if no caller can watch the rows.
         @Nullable KeyChanges history();
 
         /// A piece comes from a group that records changes for the archive, so this one must, too.

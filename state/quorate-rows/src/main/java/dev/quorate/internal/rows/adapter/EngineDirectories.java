@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /// group-7/2/         an earlier one, while views read it
 /// group-7/loading/   a snapshot, which gets the next number once it is complete (rule R4)
 /// ```
-record GroupFiles(Path root) {
+record EngineDirectories(Path root) {
     /// How the names of a recovery's copies begin.
     static final String SCRATCH = "scratch-";
 
@@ -34,8 +34,8 @@ record GroupFiles(Path root) {
     /// With less free space, any failure is taken to be caused by that.
     private static final long FREE_BYTES_MIN = 1 << 20;
 
-    static GroupFiles of(Path engines, GroupId group) {
-        return new GroupFiles(engines.resolve("group-" + group.value()));
+    static EngineDirectories of(Path engines, GroupId group) {
+        return new EngineDirectories(engines.resolve("group-" + group.value()));
     }
 
     /// The groups that have a directory.
@@ -53,7 +53,7 @@ record GroupFiles(Path root) {
         namesIn(engines).stream()
                 .filter(name -> name.startsWith(REMOVED) || name.startsWith(SCRATCH))
                 .map(engines::resolve)
-                .forEach(new GroupFiles(engines)::delete);
+                .forEach(new EngineDirectories(engines)::delete);
     }
 
     private static List<String> namesIn(Path directory) {
@@ -88,8 +88,8 @@ record GroupFiles(Path root) {
             Path current = numbered(Math.max(1, lastNumber()));
             if (!Files.isDirectory(current)) {
                 Files.createDirectories(current);
-                for (Path created :
-                        List.of(current, root, Objects.requireNonNull(root.getParent()))) {
+                Path parent = Objects.requireNonNull(root.getParent());
+                for (Path created : List.of(current, root, parent)) {
                     DurableFiles.syncNameOf(created);
                 }
             }
@@ -124,7 +124,7 @@ record GroupFiles(Path root) {
     }
 
     /// Copies the state, of which no engine may be open.
-    void copyTo(GroupFiles target) {
+    void copyTo(EngineDirectories target) {
         Path from = numbered(lastNumber());
         if (!Files.isDirectory(from)) {
             return;

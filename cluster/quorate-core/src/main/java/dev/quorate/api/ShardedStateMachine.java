@@ -24,8 +24,8 @@ public interface ShardedStateMachine extends StateMachine {
     }
 
     /// The vShards that a command is about; none if it is about no key, or invalid. Depends on the
-    /// command alone. It is not asked for those of [#loading] and [#removing], which run
-    /// regardless of the vShard's owner.
+    /// command alone. It is not asked for those of [#loading] and [#removing], which run regardless
+    /// of the vShard's owner.
     List<VShardId> vshardsOf(Bytes command);
 
     /// The vShards that a query is about; none if it is about no key, or invalid.

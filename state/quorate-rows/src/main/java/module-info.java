@@ -8,7 +8,7 @@ module dev.quorate.rows {
     requires rocksdbjni;
 
     exports dev.quorate.engine;
-    exports dev.quorate.internal.rows.adapter to
+    exports dev.quorate.internal.engine to
             dev.quorate.kvsim;
     exports dev.quorate.internal.rows.engine to
             dev.quorate.entities,

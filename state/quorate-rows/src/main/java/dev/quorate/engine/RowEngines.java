@@ -2,10 +2,10 @@ package dev.quorate.engine;
 
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.StateMachineFactory;
+import dev.quorate.internal.engine.EngineProgram;
+import dev.quorate.internal.engine.EngineStorage;
+import dev.quorate.internal.engine.StoppedEngines;
 import dev.quorate.internal.node.directory.DirectoryMachines;
-import dev.quorate.internal.rows.adapter.EngineProgram;
-import dev.quorate.internal.rows.adapter.EngineStorage;
-import dev.quorate.internal.rows.adapter.StoppedEngines;
 import dev.quorate.node.coordination.Catalog;
 import dev.quorate.node.recovery.StoppedMachines;
 import dev.quorate.types.Bytes;

@@ -1,4 +1,4 @@
-package dev.quorate.internal.rows.adapter;
+package dev.quorate.internal.engine;
 
 import dev.quorate.engine.RowEngines;
 import dev.quorate.internal.backup.ArchiveTick;

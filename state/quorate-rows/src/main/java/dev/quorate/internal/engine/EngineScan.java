@@ -1,4 +1,4 @@
-package dev.quorate.internal.rows.adapter;
+package dev.quorate.internal.engine;
 
 import dev.quorate.api.StateScan;
 import dev.quorate.internal.rows.engine.RowOrder;

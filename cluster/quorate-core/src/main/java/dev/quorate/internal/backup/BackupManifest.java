@@ -196,6 +196,21 @@ public record BackupManifest(
         return versioned.matches() ? versioned.group(1) : format.substring(ENTITY.length());
     }
 
+    /// The manifest of an archived segment (rule S5).
+    ///
+    /// @param ofMachines the formats of the cluster's machines
+    public static BackupManifest ofSegment(
+            MetadataView view, List<String> ofMachines, SortedMap<String, Bytes> shapes) {
+        return new BackupManifest(
+                formatsIn(view, ofMachines),
+                List.of(),
+                List.of(),
+                SavedMetadata.of(view),
+                shapes,
+                timedLocksIn(view),
+                catalogMicrosIn(view));
+    }
+
     /// The [#timedLocks] for a view (rule S12).
     public static List<Bytes> timedLocksIn(MetadataView view) {
         if (ClosedState.endingClaims(view) == null) {
@@ -209,7 +224,7 @@ public record BackupManifest(
     }
 
     /// The [#catalogMicros] for a view.
-    public static List<Long> catalogMicrosIn(MetadataView view) {
+    private static List<Long> catalogMicrosIn(MetadataView view) {
         CatalogHistory history = view.catalog();
         List<Long> times =
                 new ArrayList<>(history.checkpoint().isEmpty() ? List.of() : List.of(0L));
@@ -220,16 +235,21 @@ public record BackupManifest(
     /// The catalog at a moment within this manifest's segment, so that no restored row lacks its
     /// DDL.
     ///
-    /// @param earlier the catalog of the segment before. It is the result if this one has no times,
-    ///   or has a new checkpoint that may include changes after the moment
-    public List<Bytes> catalogAt(long micros, List<Bytes> earlier) {
+    /// @param earlier the catalog of the segment before; the result if this one has no times
+    /// @return null if a checkpoint in this segment may have replaced changes after the moment
+    public @Nullable List<Bytes> catalogAt(long micros, List<Bytes> earlier) {
         int count = (int) catalogMicros.stream().takeWhile(one -> one <= micros).count();
         List<Bytes> until =
                 metadata.catalog().subList(0, Math.min(count, metadata.catalog().size()));
-        boolean hasChange = !until.isEmpty() && catalogMicros.get(until.size() - 1) > 0;
-        boolean isWithinEarlier =
-                until.size() <= earlier.size() && earlier.subList(0, until.size()).equals(until);
-        return hasChange && !isWithinEarlier ? until : earlier;
+        if (until.size() <= earlier.size() && earlier.subList(0, until.size()).equals(until)) {
+            return earlier;
+        }
+        return catalogMicros.get(until.size() - 1) > 0 ? until : null;
+    }
+
+    /// Whether it is a segment's, and its catalog begins with a checkpoint.
+    public boolean hasCheckpoint() {
+        return catalogMicros.contains(0L);
     }
 
     /// Encodes the manifest, as described in `docs/formats/backup.md`.

@@ -49,7 +49,8 @@ class BackupManifestTest {
         BackupManifest segment = BackupManifest.decode(written.encode());
         List<Bytes> earlier = List.of(Bytes.utf8("replaced by the checkpoint"));
 
-        assertThat(segment.catalogAt(9, earlier)).isEqualTo(earlier);
+        assertThat(segment.catalogAt(9, earlier)).isNull();
+        assertThat(segment.catalogAt(9, all.subList(0, 1))).isEqualTo(all.subList(0, 1));
         assertThat(segment.catalogAt(10, earlier)).isEqualTo(all.subList(0, 2));
         assertThat(segment.catalogAt(20, earlier)).isEqualTo(all);
         assertThat(undivided.catalogAt(20, earlier)).isEqualTo(earlier);

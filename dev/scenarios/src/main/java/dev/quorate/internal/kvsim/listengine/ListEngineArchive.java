@@ -11,6 +11,8 @@ import dev.quorate.internal.kvsim.cluster.StoreDraws;
 import dev.quorate.internal.metadata.MetadataCodec;
 import dev.quorate.internal.rows.keyspace.Rows;
 import dev.quorate.metadata.CatalogEntry;
+import dev.quorate.metadata.MetadataEntry;
+import dev.quorate.metadata.MetadataView;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /// Checks every backup of a [ListEngine], and every moment that its archive could restore.
@@ -31,6 +34,9 @@ public final class ListEngineArchive extends SimArchive {
 
     private final ListEngineClients clients;
     private final Map<VShardId, Map<Bytes, Bytes>> rows = new TreeMap<>();
+
+    /// The first moment at which the archive has a write that requires a version of the catalog.
+    private final Map<Long, Long> firstUseMicros = new TreeMap<>();
 
     public ListEngineArchive(ListEngineClients clients) {
         super(clients.run, /* isCalm= */ false);
@@ -92,6 +98,12 @@ public final class ListEngineArchive extends SimArchive {
             }
             micros = change.micros();
             store(change);
+            if (change.value() != null && Rows.isData(change.row())) {
+                for (long number : ListEngine.numbers(change.value())) {
+                    firstUseMicros.merge(
+                            clients.required.getOrDefault(number, 0L), micros, Math::min);
+                }
+            }
         }
     }
 
@@ -114,6 +126,26 @@ public final class ListEngineArchive extends SimArchive {
             throw clients.run.cluster.unsafe(
                     "the archive gives " + numbers() + " instead of " + expected);
         }
+        requireCatalogs();
         clients.run.count("whole archives");
+    }
+
+    /// Checks that no restored moment has a write without the change of the catalog that it needs.
+    private void requireCatalogs() {
+        MetadataView view = new ClusterRest(clients.run).view();
+        BackupManifest segment = BackupManifest.ofSegment(view, List.of(), new TreeMap<>());
+        List<Bytes> first =
+                segment.metadata().catalog().subList(0, segment.hasCheckpoint() ? 1 : 0);
+        firstUseMicros.forEach((version, micros) -> {
+            Bytes change =
+                    MetadataCodec.encode(
+                            new MetadataEntry.CatalogDdl(Bytes.utf8(version.toString())));
+            if (version > RESTORED.getLast()
+                    && !Objects.requireNonNull(segment.catalogAt(micros, first)).contains(change)) {
+                throw clients.run.cluster.unsafe(
+                        "a restore to %d has a write without version %d of the catalog"
+                                .formatted(micros, version));
+            }
+        });
     }
 }

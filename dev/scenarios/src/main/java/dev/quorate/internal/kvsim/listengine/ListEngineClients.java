@@ -46,6 +46,9 @@ public final class ListEngineClients {
     /// When the lease of a number has ended, or will.
     private final Map<Long, Long> leaseEndMicros = new HashMap<>();
 
+    /// The version of the catalog that each number requires.
+    final Map<Long, Long> required = new HashMap<>();
+
     private long lastNumber = 100;
 
     /// The commands that a recovery has replayed without their catalog; null outside of one.
@@ -89,6 +92,7 @@ public final class ListEngineClients {
     public void next(StoreProcess process) {
         long number = ++lastNumber;
         Version version = versions.getLast();
+        required.put(number, version.number());
         Session session = run.sessionOf(process).requiring(version.index());
         VShardId vshard = run.random.pick(StoreDraws.VSHARDS);
         Bytes command = Bytes.wrap(ListEngine.command(number, version.number(), List.of(vshard)));

@@ -170,13 +170,15 @@ public final class BackupRetention {
     }
 
     /// Null for a gap or a seal, and for a segment that has parts, or is gone, damaged, or of other
-    /// keys.
+    /// keys. Also for one that may bring a checkpoint of the catalog: no moment within it can be
+    /// restored.
     private @Nullable ArchiveSegment packable(SegmentName name) throws IOException {
         try {
             ArchiveSegment found = segments.read(name, /* mayBePlain= */ false);
             return found == null
                             || found.header().isGap()
                             || found.overflow().parts() > 0
+                            || (found.manifest() != null && found.manifest().hasCheckpoint())
                             || found.header().ending() instanceof ArchiveSegment.Ending.Seal
                     ? null
                     : found;

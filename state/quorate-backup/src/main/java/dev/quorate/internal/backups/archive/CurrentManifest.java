@@ -1,7 +1,6 @@
 package dev.quorate.internal.backups.archive;
 
 import dev.quorate.internal.backup.BackupManifest;
-import dev.quorate.internal.backup.SavedMetadata;
 import dev.quorate.internal.metadata.ClosedState;
 import dev.quorate.internal.node.call.ProgramSchemas;
 import dev.quorate.metadata.MetadataView;
@@ -38,18 +37,7 @@ final class CurrentManifest {
                 || !view.settings().equals(last.view().settings())
                 || !shapes.equals(last.manifest().shapes())
                 || !BackupManifest.formatsIn(view, formats).equals(last.manifest().formats())) {
-            last =
-                    new Known(
-                            view,
-                            new BackupManifest(
-                                    BackupManifest.formatsIn(view, formats),
-                                    List.of(),
-                                    List.of(),
-                                    SavedMetadata.of(view),
-                                    shapes,
-                                    BackupManifest.timedLocksIn(view),
-                                    BackupManifest.catalogMicrosIn(view)),
-                            nowNanos);
+            last = new Known(view, BackupManifest.ofSegment(view, formats, shapes), nowNanos);
             known = last;
         }
         return last.manifest();

@@ -4,7 +4,12 @@ import dev.quorate.internal.backup.BackupManifest;
 import dev.quorate.internal.backup.SavedMetadata;
 import dev.quorate.internal.backups.archive.SavedUsers;
 import dev.quorate.internal.backups.archive.StoredBackup;
+import dev.quorate.internal.backups.export.BackupFailed;
+import dev.quorate.types.Bytes;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +30,8 @@ record ArchivedMetadata(@Nullable SavedUsers users, BackupManifest manifest, Sav
         BackupManifest ofRows = own;
         try (LaterChanges in = LaterChanges.required(backup)) {
             BackupManifest latest = own;
+            long afterMicros = backup.described().stampMicros();
+            long untilMicros = micros;
             for (var frame = in.next(); frame != null; frame = in.next()) {
                 latest = Objects.requireNonNullElse(in.manifest(), own);
                 SavedUsers.Since change = frame.users();
@@ -32,18 +39,27 @@ record ArchivedMetadata(@Nullable SavedUsers users, BackupManifest manifest, Sav
                     users = change.users();
                 }
                 if (frame.untilMicros() > 0 && frame.untilMicros() <= micros) {
+                    afterMicros = frame.untilMicros();
                     before = latest;
                     ofRows = latest;
                 } else if (frame.changes().stream().anyMatch(row -> row.micros() <= micros)) {
                     ofRows = latest;
                 }
                 if (frame.untilMicros() >= micros) {
+                    untilMicros = frame.untilMicros();
                     break;
                 }
             }
             SavedMetadata saved = before.metadata().withPausesOf(latest.metadata());
-            return new ArchivedMetadata(
-                    users, ofRows, saved.withCatalog(latest.catalogAt(micros, saved.catalog())));
+            List<Bytes> catalog = latest.catalogAt(micros, saved.catalog());
+            if (catalog == null) {
+                throw new BackupFailed(
+                        "the catalog at that moment is unknown, because a checkpoint has replaced its changes: restore to %s or earlier, or to %s or later"
+                                .formatted(
+                                        Instant.EPOCH.plus(afterMicros, ChronoUnit.MICROS),
+                                        Instant.EPOCH.plus(untilMicros, ChronoUnit.MICROS)));
+            }
+            return new ArchivedMetadata(users, ofRows, saved.withCatalog(catalog));
         }
     }
 }

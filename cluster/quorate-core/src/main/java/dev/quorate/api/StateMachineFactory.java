@@ -25,6 +25,7 @@ public interface StateMachineFactory {
     /// Called before each write is accepted, on any thread: read only a few bytes.
     ///
     /// @return [#UNKNOWN_VERSION] for a command that this build cannot apply itself
+    /// @throws IllegalArgumentException if the command is invalid: it is rejected
     default int versionOf(Bytes command) {
         return 1;
     }

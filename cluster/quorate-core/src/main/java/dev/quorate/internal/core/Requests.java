@@ -572,9 +572,10 @@ final class Requests {
         switch (request.stage()) {
             case BATCHED -> {} // it starts within milliseconds
             case PARKED -> {
-                if (!late && request.awaitsMachine(directory.hosted(request.group()))) {
+                boolean isOver = now + forwardMarginNanos(request) - request.deadlineNanos() >= 0;
+                if (!isOver && request.awaitsMachine(directory.hosted(request.group()))) {
                     request.parked(now); // this is no wait for a leader
-                } else if (late || now - request.parkedSinceNanos() >= limits.leaderWaitNanos()) {
+                } else if (isOver || now - request.parkedSinceNanos() >= limits.leaderWaitNanos()) {
                     unserved(
                             request,
                             Code.NO_LEADER,

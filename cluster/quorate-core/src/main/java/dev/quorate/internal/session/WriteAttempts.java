@@ -14,6 +14,9 @@ public final class WriteAttempts {
     /// Time after which an attempt without a reply is joined by another.
     public static final long HEDGE_NANOS = 1_000_000_000;
 
+    /// A leader refuses a write that has to wait so long before its deadline, at the latest.
+    private static final long REFUSAL_NANOS = 100_000_000;
+
     private static final int HEDGE_DOUBLINGS_MAX = 6;
     private static final long PAUSE_NANOS_MIN = 5_000_000;
     private static final long PAUSE_NANOS_MAX = 200_000_000;
@@ -86,8 +89,11 @@ public final class WriteAttempts {
                 outcome instanceof Outcome.Rejected refused
                         && refused.retry() == Outcome.Retry.NEVER;
         sendNanos = nowNanos + backoff.nextNanos(random.nextLong());
-        if (isRejected(outcome, Outcome.Code.OVERLOADED)
-                && endNanos - sendNanos < 2 * (nowNanos - lastSentNanos)) {
+        long replyNanos =
+                isRejected(outcome, Outcome.Code.OVERLOADED)
+                        ? 2 * (nowNanos - lastSentNanos)
+                        : Math.min(nowNanos - lastSentNanos, REFUSAL_NANOS);
+        if (outcome instanceof Outcome.Rejected && endNanos - sendNanos < replyNanos) {
             // a retry whose reply comes too late would turn this rejection into a doubt
             sendNanos = endNanos;
         }

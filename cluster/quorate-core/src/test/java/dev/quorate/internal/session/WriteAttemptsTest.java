@@ -47,6 +47,17 @@ class WriteAttemptsTest {
     }
 
     @Test
+    void aRefusalShortlyBeforeTheDeadlineIsTheOutcome() {
+        WriteAttempts write = new WriteAttempts(0, SECOND, false);
+        var _ = write.next(0);
+
+        write.answered(SECOND * 95 / 100, NO_LEADER, random);
+
+        assertThat(write.next(SECOND - 1)).isInstanceOf(WriteAttempts.Pause.class);
+        assertThat(write.next(SECOND)).isEqualTo(new WriteAttempts.Finish(NO_LEADER));
+    }
+
+    @Test
     void aWriteThatFindsNoRoomUntilItsDeadlineEndsWithThatCause() {
         for (long replyNanos = 1_000_000; replyNanos < SECOND; replyNanos *= 2) {
             WriteAttempts write = new WriteAttempts(0, 5 * SECOND, false);

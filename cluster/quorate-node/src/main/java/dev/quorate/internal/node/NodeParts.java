@@ -270,7 +270,10 @@ final class NodeParts {
                         place,
                         () -> factory.versionOf(command),
                         failure -> {
-                            boundary.code().failed(place, failure);
+                            // an invalid command is its sender's fault
+                            if (!(failure instanceof IllegalArgumentException)) {
+                                boundary.code().failed(place, failure);
+                            }
                             throw failure instanceof RuntimeException unchecked
                                     ? unchecked
                                     : new IllegalStateException(failure);

@@ -3,6 +3,8 @@ package dev.quorate.internal.engine;
 import dev.quorate.engine.RowEngines;
 import dev.quorate.internal.backup.ArchiveTick;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.VShardId;
+import java.util.List;
 
 /// The application's code for its engines.
 public record EngineProgram(
@@ -29,7 +31,13 @@ public record EngineProgram(
                     "the command of an engine must not be empty, or begin with a byte from 0xFC to"
                             + " 0xFF");
         }
-        if (commands.vshardsOf(command).isEmpty()) {
+        List<VShardId> vshards;
+        try {
+            vshards = commands.vshardsOf(command);
+        } catch (RuntimeException invalid) {
+            throw new IllegalArgumentException("the engine's router threw " + invalid, invalid);
+        }
+        if (vshards.isEmpty()) {
             throw new IllegalArgumentException(
                     "the engine's router names no vShard for the command");
         }

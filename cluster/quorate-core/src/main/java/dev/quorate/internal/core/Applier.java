@@ -5,6 +5,7 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.internal.check.CheckEntry;
 import dev.quorate.internal.check.CheckTable;
 import dev.quorate.internal.raft.Entry;
+import dev.quorate.internal.raft.RaftConfig;
 import dev.quorate.internal.raft.RaftInput;
 import dev.quorate.internal.raft.SnapshotMeta;
 import dev.quorate.internal.session.GroupEntry;
@@ -56,7 +57,18 @@ interface Applier {
         @Override
         public RaftInput.Propose proposal(Request request) {
             CheckedWrites checks = turn.checkedWrites();
-            return checks == null ? request.proposal() : checks.proposal(request, metadata.view());
+            RaftInput.Propose own =
+                    checks == null ? request.proposal() : checks.proposal(request, metadata.view());
+            if (request.catalogIndex() == 0) {
+                return own;
+            }
+            // a restored moment must not have the write without its change of the catalog, whose
+            // leader's clock may be a little ahead (rule H3)
+            long afterMicros =
+                    Math.min(
+                            metadata.view().stampMicros(),
+                            turn.correctedMicros() + RaftConfig.Timing.CLOCK_SKEW_MICROS_MAX);
+            return new RaftInput.Propose(own.requestId(), own.kind(), own.command(), afterMicros);
         }
 
         @Override
@@ -107,7 +119,8 @@ interface Applier {
                                                 : Long.MAX_VALUE;
                                 case ReadLevel.Linearizable _, ReadLevel.Lease _ -> Long.MAX_VALUE;
                             },
-                            turn.correctedMicros() - turn.now().wallMicros()));
+                            turn.correctedMicros() - turn.now().wallMicros(),
+                            request.isConfirmedOnNearest() && !group.raft().isLeader()));
         }
 
         @Override

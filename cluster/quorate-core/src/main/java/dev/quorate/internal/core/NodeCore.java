@@ -518,7 +518,12 @@ public final class NodeCore {
 
     private void queryFailed(NodeInput.QueryFailed failure) {
         Request request = requests.find(failure.requestId());
-        if (request != null) {
+        if (request != null
+                && failure.code() == Code.NOT_LEADER
+                && request.isConfirmedOnNearest()) {
+            request.moveToLeader();
+            requests.repeatRead(request.id());
+        } else if (request != null) {
             boolean isTemporary =
                     failure.code() == Code.OVERLOADED || failure.code() == Code.CHANGE_UNDER_WAY;
             Retry retry = isTemporary ? Retry.LATER : Retry.NEVER;

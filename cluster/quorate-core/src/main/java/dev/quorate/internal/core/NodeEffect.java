@@ -109,6 +109,8 @@ public sealed interface NodeEffect {
     /// @param closedMicros the query waits for transactions that may have written up to this log
     ///   time; 0 for none
     /// @param correctionMicros what must be added to the wall clock to get the cluster's time
+    /// @param mayMoveToLeader whether this follower may refuse it with `NOT_LEADER`, so that the
+    ///   leader gets it
     record Query(
             long requestId,
             GroupId group,
@@ -118,7 +120,8 @@ public sealed interface NodeEffect {
             long deadlineNanos,
             RoutingTable routing,
             long closedMicros,
-            long correctionMicros)
+            long correctionMicros,
+            boolean mayMoveToLeader)
             implements ForStateMachine {
         /// For a node whose clock is right.
         public Query(
@@ -139,7 +142,8 @@ public sealed interface NodeEffect {
                     deadlineNanos,
                     routing,
                     closedMicros,
-                    0);
+                    0,
+                    /* mayMoveToLeader= */ false);
         }
 
         /// Whether a vShard may have moved without this replica having applied that. The caller of

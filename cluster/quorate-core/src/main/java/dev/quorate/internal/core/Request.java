@@ -168,6 +168,7 @@ final class Request {
     private LockGate.@Nullable Need need;
     private RequestBatcher.@Nullable Batch batch;
     private boolean hasEnded;
+    private boolean needsLeader;
 
     /// @param id unique on this node
     /// @param origin the node that forwarded it; null for a client of this node
@@ -231,7 +232,18 @@ final class Request {
     }
 
     Reach reach() {
-        return content.reach();
+        return needsLeader ? Reach.FORWARD : content.reach();
+    }
+
+    /// Whether it is a read that any replica answers after the leader has confirmed it.
+    boolean isConfirmedOnNearest() {
+        return reach() == Reach.NEAREST
+                && (served == Served.LINEARIZABLE || served == Served.LEASE);
+    }
+
+    /// A follower could not answer the read at once.
+    void moveToLeader() {
+        needsLeader = true;
     }
 
     long deadlineNanos() {

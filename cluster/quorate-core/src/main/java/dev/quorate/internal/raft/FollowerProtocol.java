@@ -74,7 +74,7 @@ final class FollowerProtocol {
         }
         long taken = merge(now, request, previous.index(), entries);
         follower.verified(taken, request.round());
-        replica.commitTo(Math.min(request.commitIndex(), follower.verifiedIndex()));
+        replica.commitTo(Math.min(follower.leaderCommit(), follower.verifiedIndex()));
         replica.compactableTo(request.compactableIndex());
     }
 
@@ -309,12 +309,16 @@ final class FollowerProtocol {
         return true;
     }
 
-    /// Completes a read with the index from the current leader.
+    /// Completes a read with the index from the current leader. That is a commit index, so the read
+    /// need not wait for a heartbeat.
     void readIndex(Member from, ReadIndexReply reply, Effects out) {
         if (reply.term() == replica.term()
                 && replica.role() instanceof Follower follower
                 && from.equals(follower.leader())
                 && follower.answered(reply.key())) {
+            follower.leaderCommit(reply.index());
+            follower.due(reply.index());
+            replica.commitTo(Math.min(reply.index(), follower.verifiedIndex()));
             out.emit(new RaftEffect.ReadReady(reply.key(), reply.index(), /* lease= */ false));
         }
     }

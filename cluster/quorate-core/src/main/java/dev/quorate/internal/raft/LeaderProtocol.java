@@ -112,9 +112,22 @@ final class LeaderProtocol {
         return replica.applier().appliedIndex() >= leader.firstIndex() && leader.holdsLease(now);
     }
 
+    /// A request in this term confirms the leader for the read that it is for, which began earlier.
+    /// If the two replicas are a quorum, no round is needed (rule R11).
     void readIndex(Moment now, Member from, ReadIndexRequest request, Effects out) {
-        if (request.term() == replica.term() && replica.role() instanceof Leader leader) {
-            read(now, leader, new Reads.PendingRead(request.key(), from), request.lease(), out);
+        if (request.term() != replica.term() || !(replica.role() instanceof Leader leader)) {
+            return;
+        }
+        Reads.PendingRead read = new Reads.PendingRead(request.key(), from);
+        Progress asker = leader.follower(from.replica());
+        boolean isConfirmed =
+                asker != null
+                        && !asker.hasLost()
+                        && leader.isQuorum(asker::equals, /* withLeader= */ true);
+        if (isConfirmed && replica.commitIndex() >= leader.firstIndex()) {
+            Reads.ready(replica.term(), read, replica.commitIndex(), /* lease= */ false, out);
+        } else {
+            read(now, leader, read, request.lease(), out);
         }
     }
 

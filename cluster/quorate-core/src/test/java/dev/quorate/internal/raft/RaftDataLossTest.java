@@ -52,6 +52,15 @@ class RaftDataLossTest {
     }
 
     @Test
+    void theReadOfADamagedFollowerDoesNotConfirmTheLeader() {
+        leader.receive(N3, new AppendRejected(1, 2, 1, 1, round()));
+
+        leader.receive(N3, new RaftMessage.ReadIndexRequest(1, 77, false));
+
+        assertThat(leader.sentTo(N3)).noneMatch(RaftMessage.ReadIndexReply.class::isInstance);
+    }
+
+    @Test
     void aLateRejectionFromBeforeTheAcknowledgementIsIgnored() {
         RaftDriver other = RaftDriver.fresh().elect().propose("a");
         other.timeout();

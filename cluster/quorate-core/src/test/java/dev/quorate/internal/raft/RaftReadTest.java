@@ -12,6 +12,8 @@ import dev.quorate.internal.raft.RaftMessage.AppendAccepted;
 import dev.quorate.internal.raft.RaftMessage.HeartbeatReply;
 import dev.quorate.internal.raft.RaftMessage.ReadIndexReply;
 import dev.quorate.internal.raft.RaftMessage.ReadIndexRequest;
+import dev.quorate.types.LogPosition;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Linearizable reads (thesis §6.4).
@@ -138,16 +140,58 @@ class RaftReadTest {
     }
 
     @Test
-    void aLeaderConfirmsAFollowersReadLikeItsOwn() {
-        // given
+    void aFollowerThatIsAQuorumWithTheLeaderGetsItsReplyAtOnce() {
         RaftDriver leader = RaftDriver.fresh().elect();
 
-        // when
         leader.receive(N3, new ReadIndexRequest(1, 77, false));
 
-        // then it answers after a quorum has confirmed it
+        assertThat(leader.effects)
+                .containsExactly(new RaftEffect.Send(N3, new ReadIndexReply(1, 77, 1)));
+        assertThat(leader.raft.holdsLease(leader.now(), 1)).isFalse();
+    }
+
+    @Test
+    void theReadOfALearnerWaitsForAQuorum() {
+        RaftDriver leader = RaftDriver.fresh().elect();
+        leader.step(
+                new RaftInput.ChangeMembers(5, RaftDriver.THREE.voters(), List.of(RaftDriver.N4)));
+
+        leader.receive(RaftDriver.N4, new ReadIndexRequest(1, 77, false));
+
+        assertThat(leader.sentTo(RaftDriver.N4)).noneMatch(ReadIndexReply.class::isInstance);
+        long round = ((RaftMessage.Heartbeat) leader.sentTo(N2).getFirst()).round();
+        leader.receive(N2, new HeartbeatReply(1, round));
+        assertThat(leader.sentTo(RaftDriver.N4)).contains(new ReadIndexReply(1, 77, 1));
+    }
+
+    @Test
+    void aFollowersReadWaitsForTheLeadersFirstCommit() {
+        RaftDriver leader = RaftDriver.fresh().timeout();
+        leader.receive(N2, new RaftMessage.PreVoteReply(1, true)).persistAll();
+        leader.receive(N2, new RaftMessage.VoteReply(1, true)).persistAll();
+
+        leader.receive(N3, new ReadIndexRequest(1, 77, false));
+
+        assertThat(leader.raft.isLeader()).isTrue();
         assertThat(leader.sentTo(N3)).noneMatch(ReadIndexReply.class::isInstance);
-        leader.receive(N2, new HeartbeatReply(1, 1));
-        assertThat(leader.sentTo(N3)).contains(new ReadIndexReply(1, 77, 1));
+    }
+
+    @Test
+    void aFollowerAppliesUpToTheReadIndexAsFarAsItHasVerifiedItsLog() {
+        RaftDriver follower = RaftDriver.fresh();
+        follower.mayDeferApply = true;
+        follower.receive(N2, RaftDriver.append(1, LogPosition.ZERO, 0, RaftDriver.entry(1, 1, "a")))
+                .persistAll();
+        follower.step(READ);
+
+        follower.receive(N2, new ReadIndexReply(1, 42, 2));
+
+        assertThat(follower.applied()).containsExactly(1L);
+        follower.applyAll();
+        follower.receive(
+                        N2,
+                        RaftDriver.append(1, new LogPosition(1, 1), 0, RaftDriver.entry(1, 2, "b")))
+                .persistAll();
+        assertThat(follower.applied()).containsExactly(2L);
     }
 }

@@ -1,7 +1,6 @@
 package dev.quorate.internal.node;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.entity.Entity;
 import dev.quorate.entity.EntityException;
@@ -259,7 +258,7 @@ public final class EntityClient {
                         encode(request),
                         level,
                         limit,
-                        Reach.FORWARD);
+                        node.versions().reachOfReads());
     }
 
     public <R extends @Nullable Object> R await(CompletableFuture<R> result, Duration limit) {

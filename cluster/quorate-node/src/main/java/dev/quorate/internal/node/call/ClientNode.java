@@ -1,6 +1,7 @@
 package dev.quorate.internal.node.call;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.internal.boundary.UserCode;
 import dev.quorate.internal.node.Scheduler;
@@ -62,6 +63,11 @@ public record ClientNode(
         /// Like [#isActive] for a write, also in a cluster that serves no clients.
         default boolean activate(String service, int version) {
             return isActive(service, version, /* isWrite= */ true);
+        }
+
+        /// Which replica answers a read: this node's only if its program is known to fit the data.
+        default Reach reachOfReads() {
+            return Reach.FORWARD;
         }
 
         /// See [RolloutGate#whenActive].

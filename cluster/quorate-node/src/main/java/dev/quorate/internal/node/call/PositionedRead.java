@@ -1,7 +1,6 @@
 package dev.quorate.internal.node.call;
 
 import dev.quorate.api.Outcome;
-import dev.quorate.api.Reach;
 import dev.quorate.api.ReadLevel;
 import dev.quorate.internal.node.GivingUp;
 import dev.quorate.internal.node.ServedCluster;
@@ -29,7 +28,7 @@ public record PositionedRead(Bytes result, Watch.Position position) {
             Duration limit) {
         CompletableFuture<PositionedRead> read = new CompletableFuture<>();
         Function<Duration, CompletableFuture<Outcome>> ask =
-                left -> cluster.shards().ask(vshard, query, level, left, Reach.FORWARD);
+                left -> cluster.shards().ask(vshard, query, level, left, versions.reachOfReads());
         send(
                 cluster,
                 vshard,

@@ -1,6 +1,7 @@
 package dev.quorate.internal.node.call;
 
 import dev.quorate.api.Outcome;
+import dev.quorate.api.Reach;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.entity.Tasks;
 import dev.quorate.internal.metadata.ClosedState;
@@ -520,6 +521,11 @@ public final class RolloutGate implements ClientNode.Versions {
     @Override
     public boolean isActive(String service, int version, boolean isWrite) {
         return admitsCall(new Need(service, version, isWrite));
+    }
+
+    @Override
+    public Reach reachOfReads() {
+        return shapes != null && "".equals(shapeRefusal) ? Reach.NEAREST : Reach.FORWARD;
     }
 
     @Override

@@ -96,7 +96,8 @@ final class PostgresBank implements BankSystem {
                         random.nextInt(BankLoad.TELLERS),
                         random.nextInt(BankLoad.BRANCHES));
             }
-            case TRANSFER_IN_SLOT, LOCK -> throw new IllegalArgumentException("no SQL for " + call);
+            case MIXED, TRANSFERS, TRANSFER_IN_SLOT, LOCK ->
+                    throw new IllegalArgumentException("no SQL for " + call);
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// The process that puts loads on the [BankNode]s, through the client.
 ///
@@ -84,11 +85,15 @@ public final class BankClient {
                                 .ask(new BankNode.Add(1));
                     }
                     case HOT_KEY -> client.entity(BankNode.TYPE, "hot").ask(new BankNode.Add(1));
-                    case TRANSFER ->
-                            client.call(
-                                    new BankNode.Transfer(
-                                            account(number / 2),
-                                            account(random.nextInt(ACCOUNTS / 2, ACCOUNTS))));
+                    case MIXED -> throw new IllegalArgumentException("the tally draws its calls");
+                    case TRANSFER -> client.call(anyTransfer());
+                    case TRANSFERS ->
+                            Stream.generate(() -> client.callAsync(anyTransfer()))
+                                    .limit(BankLoad.IN_FLIGHT)
+                                    .toList()
+                                    .stream()
+                                    .mapToLong(CompletableFuture::join)
+                                    .sum();
                     case TPC_B -> {
                         tally.deposited(number);
                         yield client.call(
@@ -107,6 +112,13 @@ public final class BankClient {
                         yield 0L;
                     }
                 };
+    }
+
+    private static BankNode.Transfer anyTransfer() {
+        ThreadLocalRandom random = ThreadLocalRandom.current();
+        return new BankNode.Transfer(
+                account(random.nextInt(ACCOUNTS / 2)),
+                account(random.nextInt(ACCOUNTS / 2, ACCOUNTS)));
     }
 
     private String check() {

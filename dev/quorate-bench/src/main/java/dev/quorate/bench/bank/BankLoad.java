@@ -7,9 +7,11 @@ public enum BankLoad implements ApplicationLoad {
     READ("read", Call.READ, 64),
     UPDATE("update", Call.UPDATE, 64),
     UPDATE_ALONE("update", Call.UPDATE, 1),
+    MIXED("nine reads to one update", Call.MIXED, 64),
     HOT_KEY("update of one hot key", Call.HOT_KEY, 64),
     TRANSFER("transfer", Call.TRANSFER, 64),
     TRANSFER_ALONE("transfer", Call.TRANSFER, 1),
+    TRANSFERS_IN_FLIGHT("transfer, 40 in flight per thread", Call.TRANSFERS, 64),
     TPC_B("like TPC-B", Call.TPC_B, 64),
     TRANSFER_IN_SLOT("transfer within a slot", Call.TRANSFER_IN_SLOT, 64),
     LOCK_ALONE("lock and unlock", Call.LOCK, 1);
@@ -18,12 +20,17 @@ public enum BankLoad implements ApplicationLoad {
     public static final int TELLERS = 100;
     public static final int BRANCHES = 10;
 
+    /// The transfers of one call of [Call#TRANSFERS].
+    public static final int IN_FLIGHT = 40;
+
     /// What a thread repeats.
     public enum Call {
         READ,
         UPDATE,
+        MIXED,
         HOT_KEY,
         TRANSFER,
+        TRANSFERS,
         TPC_B,
         TRANSFER_IN_SLOT,
         LOCK
@@ -51,6 +58,6 @@ public enum BankLoad implements ApplicationLoad {
 
     @Override
     public boolean isSql() {
-        return call != Call.TRANSFER_IN_SLOT && call != Call.LOCK;
+        return call != Call.TRANSFERS && call != Call.TRANSFER_IN_SLOT && call != Call.LOCK;
     }
 }

@@ -6,6 +6,7 @@ import dev.quorate.bench.load.LoadResult;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
 
 /// Runs closed loops, and counts their calls, from which the balances follow.
@@ -33,6 +34,7 @@ public final class CallTally {
 
     private final Map<Call, Long> calls = new EnumMap<>(Call.class);
     private final LongAdder lowerDeposits = new LongAdder();
+    private final LongAdder mixedUpdates = new LongAdder();
 
     /// Notes an update or a TPC-B transaction of an account.
     public void deposited(int account) {
@@ -42,9 +44,22 @@ public final class CallTally {
     /// Runs a load. The first failure ends it, because the balances would not be known any more.
     public LoadResult measure(BankLoad load, Duration turn, Caller caller) {
         LoadResult result =
-                CallingThreads.run(load, turn, thread -> caller.call(load.call, thread));
+                CallingThreads.run(load, turn, thread -> caller.call(next(load.call), thread));
+        if (load.call == Call.TRANSFERS) {
+            calls.merge(Call.TRANSFER, result.calls() * BankLoad.IN_FLIGHT, Long::sum);
+            return result.times(BankLoad.IN_FLIGHT);
+        }
         calls.merge(load.call, result.calls(), Long::sum);
         return result;
+    }
+
+    private Call next(Call repeated) {
+        if (repeated != Call.MIXED) {
+            return repeated;
+        }
+        boolean isUpdate = ThreadLocalRandom.current().nextInt(10) == 0;
+        mixedUpdates.add(isUpdate ? 1 : 0);
+        return isUpdate ? Call.UPDATE : Call.READ;
     }
 
     /// See [BankSystem#check].
@@ -54,7 +69,7 @@ public final class CallTally {
         Sums expected =
                 new Sums(
                         lower,
-                        count(Call.UPDATE) + bookings - lower,
+                        count(Call.UPDATE) + mixedUpdates.sum() + bookings - lower,
                         count(Call.HOT_KEY),
                         bookings,
                         bookings,

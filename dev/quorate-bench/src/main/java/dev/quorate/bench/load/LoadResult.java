@@ -9,6 +9,11 @@ public record LoadResult(double callsPerSecond, double p99Millis, long calls) {
                 Double.parseDouble(words[0]), Double.parseDouble(words[1]), /* calls= */ 0);
     }
 
+    /// The result of a load whose calls each stand for several.
+    public LoadResult times(int factor) {
+        return new LoadResult(callsPerSecond * factor, p99Millis, calls * factor);
+    }
+
     @Override
     public String toString() {
         return callsPerSecond + " " + p99Millis;

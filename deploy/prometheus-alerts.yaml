@@ -39,7 +39,7 @@ groups:
         for: 5m
         annotations: {summary: "RocksDB does not keep up with the writes: run quorate health"}
       - alert: QuorateApplicationFails
-        expr: max by (job, kind, severity) (quorate_problems{kind=~"application-failed|timers-failing|handler-hung|group-saturated|outbox-failing|outbox-delayed|tasks-paused|index-failed|values-unfit|values-unreadable|backfill-failing"}) > 0
+        expr: max by (job, kind, severity) (quorate_problems{kind=~"application-failed|timers-failing|timers-late|handler-hung|group-saturated|outbox-failing|outbox-delayed|tasks-paused|index-failed|values-unfit|values-unreadable|backfill-failing"}) > 0
         for: 5m
         annotations: {summary: "The application's code keeps failing: run quorate health"}
       - alert: QuorateServiceMemory

@@ -35,8 +35,11 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,6 +78,17 @@ class EmbeddedRemediesIT {
                         throw new IllegalStateException("a bug");
                     });
 
+    /// Its timers are due at once, and take 15 ms.
+    private static final Entity<Long> SLOW =
+            Entity.of("slow", 0L)
+                    .onWrite(
+                            Wake.class,
+                            (slow, _) -> {
+                                slow.wakeAt(slow.time());
+                                return slow.set(1L);
+                            })
+                    .onTimer(_ -> LockSupport.parkNanos(15_000_000));
+
     private final AtomicBoolean hasMailServer = new AtomicBoolean();
     private final AtomicInteger mails = new AtomicInteger();
 
@@ -91,7 +105,7 @@ class EmbeddedRemediesIT {
         node =
                 Quorate.builder(home)
                         .setting("journal.segment", "8MiB")
-                        .machines(Entities.of(COUNT))
+                        .machines(Entities.of(COUNT, SLOW))
                         .start();
         node.register(
                 Tasks.of()
@@ -162,6 +176,18 @@ class EmbeddedRemediesIT {
         remedy.run("--delete", "KEY", "k");
 
         Remedy.awaitEnd(home, Kind.TIMERS_FAILING, "");
+    }
+
+    @Test
+    void timersLate() {
+        IntStream.range(0, 1_200)
+                .mapToObj(key -> node.entity(SLOW, "k" + key).askAsync(new Wake()))
+                .toList()
+                .forEach(CompletableFuture::join);
+
+        var _ = Remedy.of(home, Kind.TIMERS_LATE, "slow");
+
+        Remedy.awaitEnd(home, Kind.TIMERS_LATE, "slow");
     }
 
     @Test

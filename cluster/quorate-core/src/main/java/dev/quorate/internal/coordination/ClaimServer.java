@@ -75,6 +75,7 @@ public final class ClaimServer implements CoordinationMachine {
     private final ServedSettings settings;
     private final Admission openCalls = new Admission();
     private final Admission openRenewals = new Admission();
+    private final Admission openWaits = new Admission();
     // in the order of the calls, which becomes the order of the queues
     private final List<Proposed> proposals = new ArrayList<>();
     private long lastSerial;
@@ -109,7 +110,9 @@ public final class ClaimServer implements CoordinationMachine {
         call.serial = ++lastSerial;
         call.arrivalNanos = context.nanos;
         context.wake();
-        if (!(request instanceof ClaimRequest.Renew ? openRenewals : openCalls).admits(call)) {
+        // those that wait for a lock must not keep out its release (rule G1)
+        Admission others = request instanceof ClaimRequest.Await ? openWaits : openCalls;
+        if (!(request instanceof ClaimRequest.Renew ? openRenewals : others).admits(call)) {
             call.fail("too many commands wait on this node; retry later, or on another node");
         } else {
             serve(call, request);

@@ -1,6 +1,8 @@
 package dev.quorate.internal.core;
 
+import dev.quorate.internal.session.GroupEntry;
 import dev.quorate.types.GroupId;
+import dev.quorate.types.VShardId;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
@@ -9,7 +11,12 @@ import org.jspecify.annotations.Nullable;
 /// The requests in progress, by id or by another number. Open addressing with linear probing: a
 /// request costs no allocation besides itself.
 final class RequestTable {
+    /// A backlog may have so many times the room that is free.
+    private static final int BACKLOG_FACTOR = 4;
+
     private final ToLongFunction<Request> key;
+    private final int[] backlogSizes = new int[VShardId.COUNT + 2];
+    private final long[] backlogBytes = new long[VShardId.COUNT + 2];
     private @Nullable Request[] slots = new Request[64];
     private int size;
     private long payloadBytes;
@@ -34,13 +41,34 @@ final class RequestTable {
     }
 
     /// Whether another request is accepted. The first always is, however large, and requests to
-    /// group 0 do not compete with client requests.
+    /// group 0 do not compete with client requests. As the table fills, the longest backlog is
+    /// refused first (rule G1).
     boolean hasRoomFor(Request next, NodeConfig.NodeLimits limits) {
-        long bytes = payloadBytes + next.payload().length();
+        long free = (long) limits.requestsMax() - size;
+        long freeBytes = limits.requestBytesMax() - payloadBytes - next.payload().length();
+        int backlog = backlogOf(next);
         return size == 0
                 || next.group().equals(GroupId.METADATA)
-                || (size < limits.requestsMax() && bytes <= limits.requestBytesMax())
+                || (backlogSizes[backlog] < BACKLOG_FACTOR * free
+                        && backlogBytes[backlog] / BACKLOG_FACTOR <= freeBytes)
                 || next.leadsToRelease();
+    }
+
+    /// The session writes of each vShard are a backlog. All reads are one, and the rest another.
+    private static int backlogOf(Request request) {
+        if (request.entry() instanceof GroupEntry.SessionWrite write) {
+            return Math.floorMod(write.key().vShard(), VShardId.COUNT);
+        }
+        return VShardId.COUNT + (request.kind() == Request.Kind.READ ? 1 : 0);
+    }
+
+    private void count(Request request, int sign) {
+        long bytes = (long) sign * request.payload().length();
+        int backlog = backlogOf(request);
+        size += sign;
+        payloadBytes += bytes;
+        backlogSizes[backlog] += sign;
+        backlogBytes[backlog] += bytes;
     }
 
     void add(Request request) {
@@ -48,8 +76,7 @@ final class RequestTable {
             grow();
         }
         insert(request);
-        size++;
-        payloadBytes += request.payload().length();
+        count(request, 1);
     }
 
     /// A request with this key.
@@ -71,8 +98,7 @@ final class RequestTable {
             slot = next(slot);
         }
         slots[slot] = null;
-        size--;
-        payloadBytes -= request.payload().length();
+        count(request, -1);
         closeGap(slot);
     }
 

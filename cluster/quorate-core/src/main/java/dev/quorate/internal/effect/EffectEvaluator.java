@@ -2,7 +2,6 @@ package dev.quorate.internal.effect;
 
 import dev.quorate.types.Bytes;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +54,8 @@ public interface EffectEvaluator {
     /// Whether the present slice has time for the handler of a read.
     boolean mayRead();
 
-    /// The caller of a query that runs a handler; empty for other queries.
-    OptionalLong callerOf(Bytes query);
+    /// Whose turn a query uses that runs a handler; null for other queries.
+    FairQueue.@Nullable Owner ownerOf(Bytes query);
 
     /// Precedes each query.
     ///

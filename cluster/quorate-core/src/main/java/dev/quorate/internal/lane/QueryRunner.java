@@ -33,7 +33,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -53,7 +52,7 @@ final class QueryRunner {
     private static final int REPEATS_PER_STEP_MAX = 256;
 
     /// The queries that run on the lane take turns with the reads of entities, as one caller.
-    private static final long BORROWERS = -3;
+    private static final FairQueue.Owner BORROWERS = new FairQueue.Owner(-3);
 
     private static final String NO_TRANSACTIONS =
             "its state machine is no TransactionalStateMachine";
@@ -86,29 +85,25 @@ final class QueryRunner {
     /// Runs a query, unless its handler must wait for its caller's turn (rule G1).
     private void runInTurn(Read read, OpenMachine open, long wallMicros) {
         EffectEvaluator evaluator = open.evaluator();
-        OptionalLong caller =
+        FairQueue.Owner owner =
                 evaluator != null && (!deferred.isEmpty() || !evaluator.mayRead())
-                        ? callerOf(read.query().query(), evaluator)
-                        : OptionalLong.empty();
-        if (caller.isPresent()) {
-            deferred.add(caller.getAsLong(), read);
+                        ? ownerOf(read.query().query(), evaluator)
+                        : null;
+        if (owner != null) {
+            deferred.add(owner, read);
             deferring = open;
         } else {
             runNow(read, open, wallMicros);
         }
     }
 
-    /// Empty for a query that takes none of the lane's time for handlers.
-    private OptionalLong callerOf(GroupQuery query, EffectEvaluator evaluator) {
+    /// Null for a query that takes none of the lane's time for handlers.
+    private FairQueue.@Nullable Owner ownerOf(GroupQuery query, EffectEvaluator evaluator) {
         if (query instanceof ViewRequest.Lend(long ticket)) {
             ViewBorrower borrower = node.borrowers.find(ticket);
-            return borrower != null && borrower.needsMachine()
-                    ? OptionalLong.of(BORROWERS)
-                    : OptionalLong.empty();
+            return borrower != null && borrower.needsMachine() ? BORROWERS : null;
         }
-        return query instanceof GroupQuery.Application(Bytes own)
-                ? evaluator.callerOf(own)
-                : OptionalLong.empty();
+        return query instanceof GroupQuery.Application(Bytes own) ? evaluator.ownerOf(own) : null;
     }
 
     private void runNow(Read read, OpenMachine open, long wallMicros) {
@@ -116,7 +111,13 @@ final class QueryRunner {
         if (answer(query, open, wallMicros, read.isRepeated())) {
             return;
         }
-        if (read.isRepeated()) {
+        EffectEvaluator evaluator = open.evaluator();
+        if (query.mayMoveToLeader()
+                && evaluator != null
+                && ownerOf(query.query(), evaluator) != null) {
+            // a follower may learn of a change only with the next heartbeat
+            refuse(query, Code.NOT_LEADER, "it must wait for a change");
+        } else if (read.isRepeated()) {
             keep(query);
         } else if (node.waitingQueries.admit()) {
             waiting.computeIfAbsent(query.group(), _ -> new ArrayList<>()).add(query);

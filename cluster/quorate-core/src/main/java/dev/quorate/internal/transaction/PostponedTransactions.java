@@ -49,7 +49,7 @@ final class PostponedTransactions {
         job.obstacle =
                 new Obstacle("earlier transactions of its caller wait for a CPU or for many locks");
         beginRoundIfIdle(nowNanos);
-        waiting.add(job.begin.caller(), job);
+        waiting.add(ownerOf(job), job);
         return true;
     }
 
@@ -58,7 +58,7 @@ final class PostponedTransactions {
         release(job);
         job.obstacle = new Obstacle("the node has no CPU time for its body; send fewer at a time");
         beginRoundIfIdle(nowNanos);
-        waiting.add(job.begin.caller(), job);
+        waiting.add(ownerOf(job), job);
         lacksCpu = true;
         startsLeft = 0;
     }
@@ -70,7 +70,11 @@ final class PostponedTransactions {
                 new Obstacle(
                         "other transactions of this node lock many slots; send fewer at a time");
         beginRoundIfIdle(nowNanos);
-        waiting.addFirst(job.begin.caller(), job);
+        waiting.addFirst(ownerOf(job), job);
+    }
+
+    private static FairQueue.Owner ownerOf(PendingTransaction job) {
+        return new FairQueue.Owner(job.begin.caller());
     }
 
     private void beginRoundIfIdle(long nowNanos) {
@@ -137,7 +141,7 @@ final class PostponedTransactions {
                 startsLeft--;
                 refused = 0;
             } else {
-                waiting.addFirst(job.begin.caller(), job);
+                waiting.addFirst(ownerOf(job), job);
                 refused++;
             }
         }

@@ -322,7 +322,7 @@ class ClaimServerTest {
     }
 
     @Test
-    void theWaitsOfOneUserAreBoundedAndLeaveItsRenewals() {
+    void theWaitsOfOneUserAreBoundedAndLeaveItsOtherCalls() {
         long session = one.open();
         one.done(claim(session, 1, MINUTE));
         one.done(claim(session, 2, Duration.ZERO));
@@ -334,7 +334,7 @@ class ClaimServerTest {
         assertThat(one.call(wait)).isInstanceOf(ClaimReply.Unavailable.class);
         assertThat(one.call(new ClaimRequest.Renew(session, true)))
                 .isInstanceOf(ClaimReply.Done.class);
-        two.done(new ClaimRequest.Release(session, 1));
+        one.done(new ClaimRequest.Release(session, 1));
         assertThat(one.done(wait).detail()).isEqualTo(1);
     }
 

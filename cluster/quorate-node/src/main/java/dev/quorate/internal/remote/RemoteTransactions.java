@@ -109,7 +109,7 @@ final class RemoteTransactions {
             Identity id,
             Duration limit) {
         return inTurn(
-                id.id(),
+                callerOf(id.id(), "batch"),
                 limit,
                 left ->
                         transact(
@@ -150,7 +150,7 @@ final class RemoteTransactions {
         return switch (procedure.body()) {
             case Procedure.Transacts(var keysOf, var code) ->
                     inTurn(
-                            id,
+                            callerOf(id, scope),
                             limit,
                             left -> {
                                 List<String> keys = keysOf.apply(message);
@@ -172,18 +172,18 @@ final class RemoteTransactions {
                             });
             case Procedure.Asks(var code) ->
                     query(
-                            id,
+                            callerOf(id, scope),
                             limit,
                             () -> ask(name, procedure, () -> code.apply(owner.get(), message)));
         };
     }
 
     private CompletableFuture<RemoteData.Called> query(
-            WriteId id, Duration limit, Supplier<Bytes> body) {
+            String caller, Duration limit, Supplier<Bytes> body) {
         return inWindow(
                 queries,
-                id.sender(),
-                task -> node.scheduler().spawnPreemptible(WriteId.idOf(id.sender()), task),
+                caller,
+                task -> node.scheduler().spawnPreemptible(WriteId.idOf(caller), task),
                 limit,
                 left -> {
                     if (left.toNanos() <= 1) {
@@ -193,6 +193,11 @@ final class RemoteTransactions {
                     }
                     return CompletableFuture.completedFuture(new RemoteData.Called(body.get(), ""));
                 });
+    }
+
+    /// Each procedure of a client takes turns as a caller of its own (rule G1).
+    private static String callerOf(WriteId id, String scope) {
+        return id.sender() + scope;
     }
 
     private BodyProfile profileOf(String scope) {
@@ -237,7 +242,8 @@ final class RemoteTransactions {
                                 digest,
                                 encoded,
                                 new TransactionCalls.Source(
-                                        profileOf(scope), WriteId.idOf(identity.id().sender())),
+                                        profileOf(scope),
+                                        WriteId.idOf(callerOf(identity.id(), scope))),
                                 REPLIES,
                                 body,
                                 limit);
@@ -287,8 +293,8 @@ final class RemoteTransactions {
 
     /// @param start gets the time that is left
     private <T> CompletableFuture<T> inTurn(
-            WriteId id, Duration limit, Function<Duration, CompletableFuture<T>> start) {
-        return inWindow(transactions, id.sender(), starts, limit, start);
+            String caller, Duration limit, Function<Duration, CompletableFuture<T>> start) {
+        return inWindow(transactions, caller, starts, limit, start);
     }
 
     private <T> CompletableFuture<T> inWindow(

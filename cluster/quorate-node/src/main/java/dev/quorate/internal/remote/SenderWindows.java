@@ -11,8 +11,8 @@ import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// Limits the transactions that one client runs on this node at a time. Its further ones wait here,
-/// so that a burst does not queue ahead of the work of other clients (rule G1). Thread-safe.
+/// Limits the calls of a procedure that one client runs on this node at a time. Its further ones
+/// wait here, so that a burst does not queue ahead of other work (rule G1). Thread-safe.
 final class SenderWindows {
     /// As many as can share one attempt.
     static final int RUNNING_MAX = 256;

@@ -7,6 +7,7 @@ import dev.quorate.internal.kvsim.cluster.ClusterRest;
 import dev.quorate.internal.kvsim.cluster.StoreMachine;
 import dev.quorate.internal.kvsim.entities.DeletedType;
 import dev.quorate.internal.kvsim.entities.EntityWaits;
+import dev.quorate.internal.kvsim.entities.Floods;
 import dev.quorate.internal.kvsim.entities.GroupLists;
 import dev.quorate.internal.kvsim.entities.LaneBursts;
 import dev.quorate.internal.kvsim.entities.ProgramChanges;
@@ -41,6 +42,9 @@ public enum EffectScenario implements CountingScenario {
     /// [LaneBursts] instead: callers take turns (rule G1).
     EFFECTS_BURST,
 
+    /// [Floods] instead: no kind of work holds up another (rule G1).
+    EFFECTS_FLOOD,
+
     /// [DeletedType] instead: a retired type is deleted with all that belongs to it.
     EFFECTS_DELETION,
     /// [ProgramChanges] instead: rollouts, rollbacks and a backfill (rules V1 to V7).
@@ -58,6 +62,7 @@ public enum EffectScenario implements CountingScenario {
             case EFFECTS_SLOT -> new SlotLedgers(cluster).play();
             case EFFECTS_GROUP -> new GroupLists(cluster).play();
             case EFFECTS_BURST -> new LaneBursts(cluster).play();
+            case EFFECTS_FLOOD -> new Floods(cluster).play();
             case EFFECTS_DELETION -> new DeletedType(cluster).play();
             case EFFECTS_PROGRAMS -> new ProgramChanges(cluster).play();
         };

@@ -21,7 +21,13 @@ import org.junit.jupiter.api.Test;
 class EarlySendTest implements ApplicationScenario {
     private static final HandlerReport EARLY_SENDER =
             new HandlerReport(
-                    List.of(), List.of(), OutboxReport.NONE, TableReport.NONE, "cart", List.of());
+                    List.of(),
+                    List.of(),
+                    OutboxReport.NONE,
+                    TableReport.NONE,
+                    "cart",
+                    List.of(),
+                    List.of());
 
     @Test
     void theNodeIsNotReady() {

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /// Runs the transaction that delivers the messages of some queues: as one effect if their senders
@@ -80,16 +81,16 @@ final class DeliveryAttempts {
                                         new IllegalStateException("it needs locks")),
                         DEADLINE);
         // A delivery may be repeated after any outcome (rule M3). Only a run under locks shows
-        // which
-        // handler is slow or fails, so that one gets a whole deadline.
+        // which handler is slow or fails, so that one gets a whole deadline.
         return effect.exceptionallyCompose(_ -> underLocks(tickets, DEADLINE, runs));
     }
 
     private Bytes asEffect(GroupCopy copy, List<Ticket> tickets) {
-        long untilNanos = scheduler.nanos() + EFFECT_NANOS;
+        LongSupplier clock = port.shared.detached().clock;
+        long untilNanos = clock.getAsLong() + EFFECT_NANOS;
         MessageDelivery.Result result =
                 copy.deliver(
-                        port.shared.detached(), tickets, () -> scheduler.nanos() - untilNanos < 0);
+                        port.shared.detached(), tickets, () -> clock.getAsLong() - untilNanos < 0);
         return new BytesWriter().i32(result.tickets()).finish();
     }
 

@@ -19,7 +19,8 @@ final class DeliveryRoute {
 
     /// @param part a group that does the work of several divides its senders among as many routes
     ///   (rule G11)
-    record Key(GroupId source, GroupId target, int part) {}
+    /// @param type of the targets, so that slow handlers hold up no other type's (rule G1)
+    record Key(GroupId source, GroupId target, int part, String type) {}
 
     enum State {
         /// It may begin a delivery.

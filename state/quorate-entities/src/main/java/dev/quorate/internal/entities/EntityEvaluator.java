@@ -6,10 +6,12 @@ import dev.quorate.internal.effect.EffectEvaluator;
 import dev.quorate.internal.effect.Evaluation;
 import dev.quorate.internal.effect.EvaluationBatch;
 import dev.quorate.internal.effect.FairQueue;
+import dev.quorate.internal.effect.FairQueue.Owner;
 import dev.quorate.internal.effect.Revision;
 import dev.quorate.internal.entity.wire.EntityRequest;
 import dev.quorate.internal.rows.engine.RowSource;
 import dev.quorate.internal.rows.keyspace.Cell;
+import dev.quorate.internal.rows.keyspace.DueTimers;
 import dev.quorate.internal.rows.keyspace.EntityHead;
 import dev.quorate.internal.rows.keyspace.EntityName;
 import dev.quorate.internal.rows.keyspace.Keyspace;
@@ -24,11 +26,9 @@ import dev.quorate.types.MalformedBytes;
 import dev.quorate.types.SlotSet;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
 /// Runs the messages, transactions and timers of one group on its leader, and turns each into an
 /// effect (ADR 96, ADR 107).
 ///
-/// 1. [#submit] queues each request behind the others of its caller.
-/// 2. [#run] takes the work of one caller after another, until the [TimeSlice] is used up. The lane
-///    then does its other work, and calls [#beginSlice].
+/// 1. [#submit] queues each request behind the others of its caller for the same entity.
+/// 2. [#run] takes work from the [FairQueue] until the [TimeSlice] is used up. The lane then does
+///    its other work, and calls [#beginSlice].
 /// 3. Each piece of work runs on a [Draft] over the applied rows and the [Overlay]. A transaction
 ///    asks for each further slot that it uses.
 /// 4. Its effect joins the overlay, and goes to the core, which appends it.
@@ -51,7 +51,7 @@ final class EntityEvaluator implements EffectEvaluator {
     private static final long OVERLAY_BYTES_MAX = 8 << 20;
 
     /// The callers of timers and of deliveries; see [EntityRequest.Caller].
-    private static final long TIMERS = -1;
+    private static final Owner TIMERS = new Owner(-1);
 
     static final long DELIVERIES = -2;
 
@@ -93,28 +93,23 @@ final class EntityEvaluator implements EffectEvaluator {
     private long readDeadlineNanos;
 
     private sealed interface Work {
-        default long callerId() {
+        default Owner owner() {
             return TIMERS;
         }
     }
 
     /// @param firedMicros when its entity's timer was fired for it; 0 if it was not
     private record Message(
-            EvaluationBatch.Input input,
-            EntityRequest request,
-            EntityRequest.Caller caller,
-            long firedMicros)
-            implements Work {
-        @Override
-        public long callerId() {
-            return caller.id();
-        }
-    }
+            EvaluationBatch.Input input, EntityRequest request, Owner owner, long firedMicros)
+            implements Work {}
 
     /// @param previous for a delayed item, the one before it in its slot and round; otherwise null
     private record Timer(EntityName name, @Nullable EntityName previous) implements Work {}
 
-    private record FindTimers() implements Work {}
+    private record BeginTimers() implements Work {}
+
+    /// @param left how many more the round may have
+    private record NextTimer(int left) implements Work {}
 
     private record EndTimers() implements Work {}
 
@@ -174,13 +169,12 @@ final class EntityEvaluator implements EffectEvaluator {
         growthRefusal = batch.growthRefusal();
         mayJoin = batch.mayJoin();
         for (EvaluationBatch.Input input : batch.inputs()) {
-            EntityRequest.Caller caller = EntityRequest.callerOf(input.command());
-            queue.add(
-                    caller.id(),
-                    new Message(input, EntityRequest.decode(input.command()), caller, 0));
+            EntityRequest request = EntityRequest.decode(input.command());
+            Owner owner = ownerOf(input.command(), request);
+            queue.add(owner, new Message(input, request, owner, 0));
         }
         if (batch.firesTimers()) {
-            queue.add(TIMERS, new FindTimers());
+            queue.add(TIMERS, new BeginTimers());
         }
     }
 
@@ -219,7 +213,8 @@ final class EntityEvaluator implements EffectEvaluator {
             switch (queue.remove()) {
                 case Message message -> evaluate(message, nowNanos, isApplied);
                 case Timer timer -> evaluate(timer, nowNanos);
-                case FindTimers _ -> findTimers();
+                case BeginTimers _ -> beginTimers();
+                case NextTimer(int left) -> nextTimer(left, nowNanos);
                 case EndTimers _ -> endTimers();
             }
             calls.ofWrites.count();
@@ -240,17 +235,31 @@ final class EntityEvaluator implements EffectEvaluator {
         }
     }
 
-    private void findTimers() {
+    private void beginTimers() {
         dispatchOutboxes();
         isFiring = true;
+        keys().entities().dueTimers().beginRound();
         queue.addFirst(TIMERS, new EndTimers());
-        List<Timer> timers = new ArrayList<>();
-        Map<Integer, EntityName> lastDelayed = new HashMap<>();
-        for (EntityName name : keys().entities().allDue(nextMicros, TIMERS_MAX * share)) {
-            timers.add(
-                    new Timer(name, name.isDelayed() ? lastDelayed.put(name.slot(), name) : null));
+        queue.addFirst(TIMERS, new NextTimer(TIMERS_MAX * share));
+    }
+
+    private void nextTimer(int left, long nowNanos) {
+        DueTimers timers = keys().entities().dueTimers();
+        if (left == 0 || keys().entities().isPaused(nextMicros)) {
+            return;
         }
-        timers.reversed().forEach(timer -> queue.addFirst(TIMERS, timer));
+        if (timers.collect(nextMicros)) {
+            queue.addFirst(TIMERS, new NextTimer(left));
+        } else if (!timers.isRoundOver()) {
+            DueTimers.Due due = timers.next(nextMicros);
+            queue.addFirst(TIMERS, new NextTimer(due == null ? left : left - 1));
+            if (due != null) {
+                node.timers().waited(due.name(), due.waitedMicros(), nowNanos);
+                evaluate(
+                        new Timer(due.name(), due.name().isDelayed() ? due.previous() : null),
+                        nowNanos);
+            }
+        }
     }
 
     private void endTimers() {
@@ -305,9 +314,9 @@ final class EntityEvaluator implements EffectEvaluator {
             results.add(new Evaluation.Skipped(input.requestId()));
         } else if (runsHandler(message.request()) && isOverdue(name, message.firedMicros())) {
             queue.addFirst(
-                    message.callerId(),
-                    new Message(input, message.request(), message.caller(), nextMicros));
-            queue.addFirst(message.callerId(), new Timer(name, null));
+                    message.owner(),
+                    new Message(input, message.request(), message.owner(), nextMicros));
+            queue.addFirst(message.owner(), new Timer(name, null));
         } else {
             start(message, name, whatOf(message.request()), input.deadlineNanos());
         }
@@ -514,7 +523,7 @@ final class EntityEvaluator implements EffectEvaluator {
             Started begun = one.started();
             blocked.keySet().removeIf(begun.slots()::contains);
             Work work = takeSuccessor(one, nowNanos);
-            one.waiting().reversed().forEach(next -> queue.addFirst(next.callerId(), next));
+            one.waiting().reversed().forEach(next -> queue.addFirst(next.owner(), next));
             EntityException timeout = one.call().timeout();
             if (timeout != null) {
                 fail(work, begun.name(), timeout);
@@ -529,7 +538,7 @@ final class EntityEvaluator implements EffectEvaluator {
                         "the message has got less time than its handler takes: send fewer at a"
                                 + " time, or give them a longer deadline");
             } else {
-                queue.addFirst(work.callerId(), work);
+                queue.addFirst(work.owner(), work);
             }
         }
     }
@@ -573,6 +582,7 @@ final class EntityEvaluator implements EffectEvaluator {
         calls.ofWrites.renew();
         calls.ofReads.renew();
         queue.endTurn();
+        keys().entities().dueTimers().endTurn();
     }
 
     @Override
@@ -581,15 +591,19 @@ final class EntityEvaluator implements EffectEvaluator {
     }
 
     @Override
-    public OptionalLong callerOf(Bytes query) {
+    public @Nullable Owner ownerOf(Bytes query) {
         try {
             return EntityRequest.isOne(query)
-                            && EntityRequest.decode(query) instanceof EntityRequest.Call
-                    ? OptionalLong.of(EntityRequest.callerOf(query).id())
-                    : OptionalLong.empty();
+                            && EntityRequest.decode(query) instanceof EntityRequest.Call call
+                    ? ownerOf(query, call)
+                    : null;
         } catch (MalformedBytes _) {
-            return OptionalLong.empty(); // the machine reports it
+            return null; // the machine reports it
         }
+    }
+
+    private static Owner ownerOf(Bytes encoded, EntityRequest request) {
+        return new Owner(EntityRequest.callerOf(encoded).id(), request.type(), request.key());
     }
 
     @Override

@@ -182,7 +182,8 @@ public final class HostedEntities implements EntityHost, QueryProvider {
                 outboxReport(sizes),
                 node.tables().report(),
                 Objects.requireNonNull(node.earlySender().get()),
-                node.check().report());
+                node.check().report(),
+                node.timers().late(node.detached().clock.getAsLong()));
     }
 
     private OutboxReport outboxReport(SortedMap<String, EntitySize> sizes) {

@@ -66,16 +66,19 @@ final class MessageDriver {
 
     /// Takes a ticket; [#poll] must follow.
     void add(GroupId source, Ticket ticket) {
+        EntityName receiver = OutboxLayout.targetOf(ticket.name());
         ClusterView.Group target =
-                port.cluster
-                        .view()
-                        .groupOf(KeySlot.vshardOfSlot(OutboxLayout.targetOf(ticket.name()).slot()));
+                port.cluster.view().groupOf(KeySlot.vshardOfSlot(receiver.slot()));
         int part =
                 KeySlot.vshardOfSlot(ticket.name().slot()).value()
                         % port.zero.view().routing().shareOf(source);
         step(
                 new Due(
-                        new DeliveryRoute.Key(source, target == null ? source : target.id(), part),
+                        new DeliveryRoute.Key(
+                                source,
+                                target == null ? source : target.id(),
+                                part,
+                                receiver.type()),
                         ticket));
     }
 

@@ -31,7 +31,7 @@ class MessageDispatcherTest {
     private static final int SENDERS = 400;
     private static final EntityName TARGET = EntityName.of("box", "target");
     private static final DeliveryRoute.Key ROUTE =
-            new DeliveryRoute.Key(new GroupId(1), new GroupId(2), 0);
+            new DeliveryRoute.Key(new GroupId(1), new GroupId(2), 0, "");
     private static final OutboxEntry MESSAGE =
             OutboxEntry.ofMessage(
                     new EntityRequest.Call("box", "target", "Add", 1, Bytes.utf8("{}"), null),

@@ -65,6 +65,11 @@ public record ClientCommand(Kind kind, @Nullable String key, List<String> words)
         return isWrite() || words.get(0).equals("Q.READ");
     }
 
+    /// The type or procedure whose handler it runs; empty for none.
+    String subject() {
+        return runsHandler() && words.size() > 1 ? words.get(1) : "";
+    }
+
     /// This write with an idempotency key; itself for null.
     public ClientCommand once(@Nullable OnceOption idempotencyKey) {
         if (idempotencyKey == null) {

@@ -29,6 +29,7 @@ public final class ClientCore {
     final NodeConnections connections;
     final RandomGenerator random;
     final WriteSeries series = new WriteSeries(this);
+    final KeyWindows windows = new KeyWindows();
     final ProcedureRoutes routes = new ProcedureRoutes();
     final ClientObserver observer;
     final ClientCounters counters = new ClientCounters();

@@ -272,8 +272,7 @@ final class NodeConnections {
         if (attempt != null) {
             attempt.replied(reply);
         }
-        waiting.wakeFirst(
-                new WaitingCalls.Room(connection.pool, attempt != null && attempt.isRead()));
+        waiting.wakeFirst(connection.pool, attempt != null && attempt.isRead());
     }
 
     private void untagged(NodeConnection connection, RespValue reply) {

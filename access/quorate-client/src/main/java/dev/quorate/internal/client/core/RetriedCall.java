@@ -45,6 +45,8 @@ public final class RetriedCall {
     private final long number;
     private final long untilNanos;
     private final Runnable resume = this::send;
+    private final Runnable start = this::start;
+    private final KeyWindows.@Nullable Window window;
     private final ClientTimers.Timer deadline;
     private final List<NodeConnection> inFlight = new ArrayList<>(1);
     private ClientTimers.Timer pause = ClientTimers.Timer.NONE;
@@ -54,6 +56,7 @@ public final class RetriedCall {
     private String avoided;
     private String address = "";
     private int failures;
+    private boolean hasTurn;
     private boolean hasEnded;
 
     /// Whether it asks for a timed lock, so that each attempt has an expiry of its own.
@@ -82,6 +85,16 @@ public final class RetriedCall {
         deadline =
                 core.timers.deadlineAfter(
                         limitNanos, () -> giveUp("TRYAGAIN", "the deadline has passed"));
+        window = core.windows.of(command);
+        if (window == null) {
+            start();
+        } else {
+            window.enter(start);
+        }
+    }
+
+    private void start() {
+        hasTurn = true;
         pause = core.timers.after(0, resume);
     }
 
@@ -304,7 +317,7 @@ public final class RetriedCall {
 
     /// The new cluster may have the effect of an attempt, but has not its id (rule C14).
     void clusterChanged() {
-        if (hasEnded) {
+        if (hasEnded || !hasTurn) {
             return;
         }
         if (isTiedToCluster || (command.hasEffect() && doubt != null)) {
@@ -322,7 +335,14 @@ public final class RetriedCall {
                 !inFlight.isEmpty()
                         ? inFlight.get(0).address + " has not replied"
                         : Objects.requireNonNullElseGet(lastFailure, core.connections::whyNone);
-        fail(code, why + ": " + cause);
+        fail(
+                code,
+                why
+                        + ": "
+                        + (hasTurn
+                                ? cause
+                                : "earlier writes to its key have not ended; send fewer at a"
+                                        + " time"));
     }
 
     private void fail(String code, String sentence) {
@@ -352,6 +372,9 @@ public final class RetriedCall {
 
     /// Stops the attempts; the listener is not called.
     public void cancel() {
+        if (window != null && !hasEnded) {
+            window.leave(start);
+        }
         hasEnded = true;
         core.timers.cancel(deadline);
         core.timers.cancel(pause);

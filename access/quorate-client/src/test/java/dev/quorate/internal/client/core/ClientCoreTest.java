@@ -491,6 +491,25 @@ class ClientCoreTest {
     }
 
     @Test
+    void aBacklogOfOneKeyWaitsInTheClientAndHoldsUpNoOtherKey() {
+        IntStream.range(0, 5_000).forEach(_ -> write("hot"));
+        write("other");
+        assertThat(sent).hasSize(KeyWindows.RUNNING_MAX + 1);
+        assertThat(last().words()).contains("other");
+
+        reply(sent.getFirst(), "+1");
+        assertThat(sent).hasSize(KeyWindows.RUNNING_MAX + 2);
+
+        pass(12_000);
+assertThat(ends).hasSize(5_001)
+                .filteredOn(CallEnd.NotApplied.class::isInstance)
+                .hasSizeGreaterThan(4_000);
+        write("hot");
+        pass(1_500);
+        assertThat(last().words()).contains("hot");
+    }
+
+    @Test
     void aHolderHasOneConnectionAndWaitsTakeNoRoomFromCalls() {
         heldLock();
         assertThat(open).hasSize(1);

@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Test;
 
 class WaitingCallsTest {
     private static final WaitingCalls.Room WRITES =
-            new WaitingCalls.Room(ClientCommand.Pool.CALLS, false);
+            new WaitingCalls.Room(ClientCommand.Pool.CALLS, false, "order");
     private static final WaitingCalls.Room READS =
-            new WaitingCalls.Room(ClientCommand.Pool.CALLS, true);
+            new WaitingCalls.Room(ClientCommand.Pool.CALLS, true, "order");
 
     private final WaitingCalls waiting = new WaitingCalls();
     private final List<Long> sent = new ArrayList<>();
@@ -42,10 +42,28 @@ class WaitingCallsTest {
         assertThat(tries).isEqualTo(WaitingCalls.TRIES_MAX);
         assertThat(sent).containsExactly(0L);
 
-        waiting.wakeFirst(WRITES);
+        waiting.wakeFirst(WRITES.pool(), /* isRead= */ false);
         places = Integer.MAX_VALUE;
         waiting.wakeAll();
         assertThat(sent).hasSize(10_001).isSorted();
         assertThat(waiting.isEmpty()).isTrue();
+    }
+
+    @Test
+    void typesTakeTurnsAtFreePlaces() {
+        places = Integer.MAX_VALUE;
+        for (int i = 0; i < 100; i++) {
+            await(waiting.nextNumber());
+        }
+        waiting.add(
+                new WaitingCalls.Room(WRITES.pool(), false, "user"),
+                waiting.nextNumber(),
+                () -> sent.add(0L));
+
+        for (int i = 0; i < 3; i++) {
+            waiting.wakeFirst(WRITES.pool(), /* isRead= */ false);
+        }
+
+        assertThat(sent).containsExactly(1L, 0L, 2L);
     }
 }

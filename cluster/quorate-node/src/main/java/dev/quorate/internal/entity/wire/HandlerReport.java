@@ -14,15 +14,23 @@ public record HandlerReport(
         OutboxReport outbox,
         TableReport tables,
         String earlySender,
-        List<Unreadable> unreadable) {
+        List<Unreadable> unreadable,
+        List<LateTimers> late) {
     /// No trouble.
     public static final HandlerReport NONE =
             new HandlerReport(
-                    List.of(), List.of(), OutboxReport.NONE, TableReport.NONE, "", List.of());
+                    List.of(),
+                    List.of(),
+                    OutboxReport.NONE,
+                    TableReport.NONE,
+                    "",
+                    List.of(),
+                    List.of());
 
-    /// A node of 0.4.0 reports no unreadable values.
+    /// A node of 0.4.0 reports neither unreadable values nor late timers.
     public HandlerReport {
         unreadable = Objects.requireNonNullElse(unreadable, List.of());
+        late = Objects.requireNonNullElse(late, List.of());
     }
 
     /// The stored values of a type, and the items in its outboxes, that the node's program cannot
@@ -39,6 +47,9 @@ public record HandlerReport(
                 : "a handler of entity %s has sent a message or started a task in a call from before cluster version 6"
                         .formatted(earlySender);
     }
+
+    /// For how long the last timer or delayed item of a type has waited for others.
+    public record LateTimers(String type, long seconds) {}
 
     /// The failed timers of a type.
     ///

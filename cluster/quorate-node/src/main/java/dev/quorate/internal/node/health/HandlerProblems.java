@@ -17,10 +17,12 @@ final class HandlerProblems {
     static List<Problem> of(Evidence evidence) {
         List<Problem> all = new ArrayList<>();
         Map<String, HandlerReport.FailedTimers> timers = new TreeMap<>();
+        Map<String, Long> lateSeconds = new TreeMap<>();
         boolean hasUnfit = false;
         for (HealthReport report : evidence.reports()) {
             HandlerReport own = Objects.requireNonNullElse(report.handlers(), HandlerReport.NONE);
             own.timers().forEach(one -> timers.merge(one.type(), one, HandlerProblems::merge));
+            own.late().forEach(one -> lateSeconds.merge(one.type(), one.seconds(), Math::max));
             if (!own.whyUnfit().isEmpty()) {
                 hasUnfit = true;
                 all.add(unfit(report.id(), own.whyUnfit()));
@@ -30,6 +32,7 @@ final class HandlerProblems {
             }
         }
         timers.values().forEach(one -> all.add(failing(one)));
+        lateSeconds.forEach((type, seconds) -> all.add(late(type, seconds)));
         all.addAll(OutboxProblems.of(evidence));
         all.addAll(TableProblems.of(evidence));
         all.addAll(ProgramProblems.of(evidence));
@@ -71,6 +74,14 @@ final class HandlerProblems {
                         .formatted(
                                 PrintableText.command("entity", "--failed-timers", timers.type()),
                                 PrintableText.command("entity", "--delete", timers.type(), "KEY")));
+    }
+
+    private static Problem late(String type, long seconds) {
+        return Problem.Kind.TIMERS_LATE.warning(
+                type,
+                "Timers or delayed items of entity %s run %d s late.".formatted(type, seconds),
+                "More have become due than their leader can run at once; none is lost. Spread"
+                        + " their times, or move slow work from the timer's handler to a task.");
     }
 
     private static Problem hung(NodeId node, List<String> calls) {

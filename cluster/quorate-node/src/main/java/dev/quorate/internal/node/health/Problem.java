@@ -57,6 +57,7 @@ public record Problem(
         SECOND_CLUSTER,
         CLUSTER_ID_MISSING,
         TIMERS_FAILING,
+        TIMERS_LATE,
         HANDLER_HUNG,
         HANDLERS_REPLAYED,
         OUTBOX_FAILING,

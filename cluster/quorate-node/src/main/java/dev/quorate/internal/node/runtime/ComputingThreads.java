@@ -29,7 +29,7 @@ final class ComputingThreads {
     private boolean isCheckPlanned;
 
     private final class Run implements Runnable {
-        private final long caller;
+        private final FairQueue.Owner caller;
         private final Runnable task;
         private final Semaphore admitted = new Semaphore(0);
         private long firstCpuNanos;
@@ -39,7 +39,7 @@ final class ComputingThreads {
 
         private boolean hasBegun;
 
-        Run(long caller, Runnable task) {
+        Run(FairQueue.Owner caller, Runnable task) {
             this.caller = caller;
             this.task = task;
         }
@@ -112,7 +112,8 @@ final class ComputingThreads {
     }
 
     void execute(long caller, Runnable task) {
-        startAfter(() -> waiting.add(caller, new Run(caller, task)));
+        Run run = new Run(new FairQueue.Owner(caller), task);
+        startAfter(() -> waiting.add(run.caller, run));
     }
 
     /// The calling thread begins to wait for the cluster, so another task may compute.

@@ -26,6 +26,7 @@ public final class EntityRows {
     private final Map<String, EntitySize> sizes = new ConcurrentHashMap<>();
     private final Set<String> resized = new HashSet<>();
     private final TimerIndex timers;
+    private final DueTimers dueTimers;
     private final OutboxIndex outbox;
     private final WritableShards writable;
     private final SlotRevisions revisions;
@@ -38,6 +39,7 @@ public final class EntityRows {
         this.stored = stored;
 
         timers = new TimerIndex(stored, rows.timers());
+        dueTimers = new DueTimers(timers, this::isFree);
         writable = new WritableShards(kept);
         revisions = new SlotRevisions(keys, rows, stored);
         stored.scan(
@@ -136,7 +138,7 @@ public final class EntityRows {
     /// A log time before which no timer can fire, and no item of an outbox can be taken.
     public long firstTimerMicros() {
         return Math.max(
-                Math.min(timers.firstMicros(this::isFree), outbox.firstMicros(this::isOpen)),
+                Math.min(dueTimers.firstMicros(), outbox.firstMicros(this::isOpen)),
                 writable.pausedUntilMicros());
     }
 
@@ -162,13 +164,14 @@ public final class EntityRows {
         return timer == null ? null : EntityName.decode(timer.name());
     }
 
-    /// The first entities whose timers are due in slots that may be written, by time and name.
-    public List<EntityName> allDue(long micros, int max) {
-        return micros < writable.pausedUntilMicros()
-                ? List.of()
-                : timers.allDue(micros, this::isFree, max).stream()
-                        .map(timer -> EntityName.decode(timer.name()))
-                        .toList();
+    /// The due timers in slots that may be written. After its first use, [#due] is incomplete.
+    public DueTimers dueTimers() {
+        return dueTimers;
+    }
+
+    /// Whether a backup keeps all timers from firing at this log time.
+    public boolean isPaused(long micros) {
+        return micros < writable.pausedUntilMicros();
     }
 
     /// Whether no transaction holds the slot, and no move has closed it.

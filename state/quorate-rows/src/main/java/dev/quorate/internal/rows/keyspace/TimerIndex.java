@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the next timer of a group. The rows are sorted by slot and then by time, and a priority
@@ -135,35 +137,49 @@ final class TimerIndex {
         return null;
     }
 
-    /// The first timers of the free slots that are due, in their order.
-    List<Timer> allDue(long micros, IntPredicate isFree, int max) {
-        TreeSet<Timer> found = new TreeSet<>();
-        List<Timer> bounds = new ArrayList<>();
-        for (Timer bound : byTime) {
-            if (bound.micros() > micros || bounds.size() == max) {
-                break;
+    /// Hands over about so many due timers of the free slots, as [#pass] does with one.
+    ///
+    /// @return whether further ones may be due
+    boolean passDue(long micros, IntPredicate isFree, int max, Consumer<Timer> taker) {
+        int[] left = {max};
+        Timer bound = byTime.isEmpty() ? null : byTime.first();
+        for (; bound != null && bound.micros() <= micros; bound = byTime.higher(bound)) {
+            if (left[0] <= 0) {
+                return true;
             }
-            if (isFree.test(bound.slot())) {
-                bounds.add(bound);
+            if (!isFree.test(bound.slot())) {
+                continue;
             }
-        }
-        for (Timer bound : bounds) {
             byTime.remove(bound);
             bySlot.remove(bound.slot());
+            left[0]--;
             stored.scan(
                     rowOf(bound),
                     startOf(bound.slot() + 1),
                     (row, _) -> {
                         Timer timer = timerOf(row);
-                        added(timer);
-                        if (timer.micros() > micros) {
-                            return false;
+                        boolean isTaken = timer.micros() <= micros && left[0]-- >= 0;
+                        if (isTaken) {
+                            taker.accept(timer);
+                        } else {
+                            added(timer);
                         }
-                        found.add(timer);
-                        return found.size() <= max || !timer.equals(found.pollLast());
+                        return isTaken;
                     });
         }
-        return List.copyOf(found);
+        return false;
+    }
+
+    /// The first stored timer of a slot that passes a test, up to `last`; null for none.
+    ///
+    /// @param isAfter whether `from` itself is left out
+    @Nullable Timer find(Timer from, boolean isAfter, Timer last, Predicate<Timer> test) {
+        List<Timer> found = new ArrayList<>(1);
+        stored.scan(
+                isAfter ? RowOrder.after(rowOf(from)) : rowOf(from),
+                RowOrder.after(rowOf(last)),
+                (row, _) -> !(test.test(timerOf(row)) && found.add(timerOf(row))));
+        return found.isEmpty() ? null : found.getFirst();
     }
 
     /// Passes a timer that [#due] has returned. It is not found again, unless an earlier one of its

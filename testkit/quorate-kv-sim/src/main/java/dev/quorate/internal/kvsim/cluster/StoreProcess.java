@@ -49,7 +49,7 @@ public final class StoreProcess extends SimScheduler {
 
     @Override
     public void spawnPreemptible(long caller, Runnable operation) {
-        bodies.add(caller, operation);
+        bodies.add(new FairQueue.Owner(caller), operation);
         startBodies();
     }
 

@@ -4,11 +4,12 @@ import dev.quorate.api.Outcome;
 import dev.quorate.internal.effect.EffectEvaluator;
 import dev.quorate.internal.effect.Evaluation;
 import dev.quorate.internal.effect.EvaluationBatch;
+import dev.quorate.internal.effect.FairQueue;
 import dev.quorate.types.Bytes;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Reports the messages that an evaluator rejects. Their callers may never learn of it, because
 /// their nodes retry.
@@ -56,8 +57,8 @@ record ObservedEvaluator(EffectEvaluator target, Consumer<Outcome.Rejected> reje
     }
 
     @Override
-    public OptionalLong callerOf(Bytes query) {
-        return target.callerOf(query);
+    public FairQueue.@Nullable Owner ownerOf(Bytes query) {
+        return target.ownerOf(query);
     }
 
     @Override

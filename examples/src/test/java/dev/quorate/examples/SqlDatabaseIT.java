@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.examples.sql.SqlDatabase;
 import dev.quorate.internal.storage.files.DurableFiles;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -211,7 +212,9 @@ class SqlDatabaseIT {
                 "--machines",
                 SqlDatabase.class.getName() + "#STOPPED",
                 "--class-path",
-                System.getProperty("java.class.path"),
+                Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                        .filter(entry -> Files.exists(Path.of(entry)))
+                        .collect(Collectors.joining(File.pathSeparator)),
                 "--apply",
                 "--lost",
                 2,

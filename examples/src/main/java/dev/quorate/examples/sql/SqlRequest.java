@@ -5,10 +5,13 @@ import dev.quorate.service.Codec;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Stream;
 
-/// The commands and the query of a [SqliteEngine].
+/// The commands and the query of a [SqliteEngine]. Their vShards precede their JSON, because the
+/// router runs several times for each.
 sealed interface SqlRequest {
     Codec<SqlRequest> FORMAT = Json.codec(SqlRequest.class);
 
@@ -24,7 +27,23 @@ sealed interface SqlRequest {
     record Get(String table, String key) implements SqlRequest {}
 
     default byte[] encode() {
-        return FORMAT.encode(this).toByteArray();
+        List<Integer> vshards =
+                switch (this) {
+                    case Put put -> vshardOf(put.table, put.values.getFirst());
+                    case Delete(String table, String key) -> vshardOf(table, key);
+                    case Get(String table, String key) -> vshardOf(table, key);
+                    case Clear clear -> clear.vshards;
+                };
+        byte[] json = FORMAT.encode(this).toByteArray();
+        ByteBuffer out = ByteBuffer.allocate(Short.BYTES * (1 + vshards.size()) + json.length);
+        out.putShort((short) vshards.size());
+        vshards.forEach(one -> out.putShort(one.shortValue()));
+        return out.put(json).array();
+    }
+
+    static SqlRequest decode(Bytes request) {
+        int header = Short.BYTES * (1 + request.asBuffer().getShort());
+        return FORMAT.decode(request.slice(header, request.length()));
     }
 
     /// The key of a row, which also decides its vShard.
@@ -32,12 +51,12 @@ sealed interface SqlRequest {
         return (table + "/" + primaryKey).getBytes(StandardCharsets.UTF_8);
     }
 
+    private static List<Integer> vshardOf(String table, String primaryKey) {
+        return List.of(KeySlot.vshardOf(keyOf(table, primaryKey)).value());
+    }
+
     static List<VShardId> vshardsOf(Bytes request) {
-        return switch (FORMAT.decode(request)) {
-            case Put put -> List.of(KeySlot.vshardOf(keyOf(put.table, put.values.getFirst())));
-            case Delete(String table, String key) -> List.of(KeySlot.vshardOf(keyOf(table, key)));
-            case Get(String table, String key) -> List.of(KeySlot.vshardOf(keyOf(table, key)));
-            case Clear clear -> clear.vshards.stream().map(VShardId::new).toList();
-        };
+        ByteBuffer in = request.asBuffer();
+        return Stream.generate(() -> new VShardId(in.getShort())).limit(in.getShort()).toList();
     }
 }

@@ -39,7 +39,7 @@ final class SqliteEngine implements RowEngine {
     @Override
     public Bytes execute(Bytes command, Execution execution) {
         List<Bytes> changed = new ArrayList<>();
-        switch (SqlRequest.FORMAT.decode(command)) {
+        switch (SqlRequest.decode(command)) {
             case SqlRequest.Put put ->
                     schema.version(put.table(), put.version())
                             .ifPresent(table -> {
@@ -71,7 +71,7 @@ final class SqliteEngine implements RowEngine {
 
     @Override
     public Bytes query(Bytes query) {
-        SqlRequest.Get get = (SqlRequest.Get) SqlRequest.FORMAT.decode(query);
+        SqlRequest.Get get = (SqlRequest.Get) SqlRequest.decode(query);
         Bytes key = Bytes.wrap(SqlRequest.keyOf(get.table(), get.key()));
         return Bytes.utf8(
                 db.first(

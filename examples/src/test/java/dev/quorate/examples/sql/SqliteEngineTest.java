@@ -47,7 +47,7 @@ class SqliteEngineTest {
                                 new SqlRequest.Clear("people", "age_1", List.of(ofAda)),
                                 new SqlRequest.Delete("people", "bob"),
                                 put("Zoë", 8))
-                        .map(SqlRequest.FORMAT::encode)
+                        .map(request -> Bytes.wrap(request.encode()))
                         .toList();
         StateMachineContract.check(
                 () -> SqlDatabase.engines(schema).in(directory.resolve("node " + ++nodes)),

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// changes (rule H5). Moves and the archive would lose such changes.
 ///
 /// It checks all commands after the engine is opened, and then ever fewer, so that it reads one row
-/// for every four. One lane owns it.
+/// for every sixteen. One lane owns it.
 final class NamingAudit {
-    private static final int CREDIT_PER_ROW = 4;
+    private static final int CREDIT_PER_ROW = 16;
     private static final int FIRST_ROWS = 50_000;
 
     /// What one comparison reads at most.

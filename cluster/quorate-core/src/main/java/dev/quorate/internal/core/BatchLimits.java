@@ -2,7 +2,7 @@ package dev.quorate.internal.core;
 
 /// When the requests of a busy node wait for each other.
 ///
-/// @param waitNanos longest wait; 0 for none
+/// @param waitNanos longest wait, but see [RequestBatcher]; 0 for none
 /// @param loadMin no request waits while fewer are in progress
 public record BatchLimits(long waitNanos, int loadMin) {
 

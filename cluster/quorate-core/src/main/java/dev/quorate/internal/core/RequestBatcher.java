@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The load is the most requests that were in progress at once lately. A batch starts when it has
 /// half of them, so that one fills while the other runs. No request waits under a light load, and
-/// none longer than [BatchLimits#waitNanos].
+/// none longer than [BatchLimits#waitNanos], except for a few writes among many reads: alone, each
+/// would cost as much as twenty reads.
 final class RequestBatcher {
 
     /// A peak of the load counts for one to two of these periods.
@@ -22,6 +23,9 @@ final class RequestBatcher {
     private static final int MISSES_MAX = 3;
 
     private static final long PAUSE_NANOS = 500_000_000;
+
+    /// Writes among more reads wait so many times as long.
+    private static final int MIXED_FACTOR = 3;
 
     private final ArrayDeque<Request> waiting = new ArrayDeque<>();
     private final ArrayDeque<Batch> recent = new ArrayDeque<>();
@@ -37,6 +41,10 @@ final class RequestBatcher {
     private int peak;
     private int peakBefore;
     private long periodNanos;
+
+    /// The load of reads, if these are writes.
+    private int besides;
+
     private int misses;
     private long missedNanos;
 
@@ -59,6 +67,23 @@ final class RequestBatcher {
 
     void limit(BatchLimits next) {
         limits = next;
+    }
+
+    /// Counts the load of the reads, whose callers may write next.
+    void besides(RequestBatcher reads, long nowNanos) {
+        besides = nowNanos - reads.periodNanos < 2 * PERIOD_NANOS ? reads.load() : 0;
+    }
+
+    private int load() {
+        return Math.max(peak, peakBefore);
+    }
+
+    private boolean isMixed() {
+        return besides > load();
+    }
+
+    private long waitNanos() {
+        return limits.waitNanos() * (isMixed() ? MIXED_FACTOR : 1);
     }
 
     /// Takes a new request.
@@ -84,8 +109,9 @@ final class RequestBatcher {
         if (!waiting.isEmpty()) {
             measure(nowNanos);
             boolean isFull = missing() == 0 || waitingBytes >= BatchLimits.BYTES_MAX;
-            if (isFull || nowNanos - waitingSinceNanos >= limits.waitNanos()) {
-                learn(!isFull && 2 * waiting.size() < size(), nowNanos);
+            if (isFull || nowNanos - waitingSinceNanos >= waitNanos()) {
+                boolean areFew = isMixed() ? waiting.size() == 1 : 2 * waiting.size() < size();
+                learn(!isFull && areFew, nowNanos);
                 startAll(nowNanos, start);
             }
         }
@@ -105,13 +131,13 @@ final class RequestBatcher {
 
     /// The earlier of `otherNanos` and the time at which [#release] must be called.
     long earlierNanos(long otherNanos) {
-        long dueNanos = waitingSinceNanos + limits.waitNanos();
+        long dueNanos = waitingSinceNanos + waitNanos();
         return !waiting.isEmpty() && dueNanos - otherNanos < 0 ? dueNanos : otherNanos;
     }
 
     /// The size of a full batch; 0 if no request waits.
     private int size() {
-        int load = Math.max(peak, peakBefore);
+        int load = Math.max(load(), besides);
         return load < limits.loadMin() || misses >= MISSES_MAX || limits.waitNanos() == 0
                 ? 0
                 : Math.min(Math.ceilDiv(load, 2), BatchLimits.REQUESTS_MAX);

@@ -120,6 +120,7 @@ final class Requests {
 
     /// Routes the requests that have waited enough. Called once, at the end of each turn.
     void startBatches() {
+        writes.besides(reads, turn.now().nanos());
         writes.release(turn.now().nanos(), this::route);
         reads.release(turn.now().nanos(), this::route);
     }

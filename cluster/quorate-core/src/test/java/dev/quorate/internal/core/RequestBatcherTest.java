@@ -77,6 +77,32 @@ class RequestBatcherTest {
     }
 
     @Test
+    void writesAmongManyReadsWaitForEachOtherButALoneOneNotForLong() {
+        RequestBatcher reads = new RequestBatcher();
+        List<Integer> batches = new ArrayList<>();
+        for (int writes : List.of(2, 1, 1, 1, 1)) {
+            for (int i = 0; i < 40; i++) {
+                var _ = reads.startsNow(request(), nowNanos);
+            }
+            reads.release(nowNanos, _ -> {});
+            reads.release(nowNanos, _ -> {});
+            var _ = reads.startsNow(request(), nowNanos);
+            batcher.besides(reads, nowNanos);
+
+            turn(writes);
+            nowNanos += 2 * WAIT_NANOS;
+            turn(0);
+            batches.add(started.size());
+            nowNanos += WAIT_NANOS;
+            turn(0);
+            assertThat(started).hasSize(writes).allSatisfy(Request::end);
+            started.clear();
+        }
+
+        assertThat(batches).containsExactly(0, 0, 0, 0, 1);
+    }
+
+    @Test
     void aCancelledRequestDoesNotStart() {
         burst();
         Request cancelled = request();

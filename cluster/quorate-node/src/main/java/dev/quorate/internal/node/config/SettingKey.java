@@ -121,7 +121,7 @@ public enum SettingKey {
             SettingType.INTERVAL,
             "4ms",
             "longest time for which a request on a busy node waits for others, to share fsyncs and"
-                    + " packets with them"),
+                    + " packets with them; three times that for writes among more reads"),
     RAFT_KEEP_ENTRIES(
             "raft.keep-entries",
             SettingType.COUNT,

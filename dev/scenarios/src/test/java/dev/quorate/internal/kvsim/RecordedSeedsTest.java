@@ -134,9 +134,9 @@ class RecordedSeedsTest {
                 Situation found = Situation.parse(lines.get(i)).withSeed(needed);
                 needed.add(found.run());
                 lines.set(i, found.toString());
+                Files.write(SITUATIONS, lines); // a later seed may fail
             }
         }
-        Files.write(SITUATIONS, lines);
     }
 
     @Test

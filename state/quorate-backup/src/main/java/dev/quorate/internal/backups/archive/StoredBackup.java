@@ -125,6 +125,16 @@ public record StoredBackup(ObjectStore files, Keyring keys) {
                 Collections.unmodifiableMap(sums));
     }
 
+    /// Like [#listed()], for a caller that has found this backup by its id: its folder may have
+    /// been renamed since, and a later backup may have taken the name.
+    public Content listed(String id) throws IOException {
+        Content content = listed();
+        if (!content.id().equals(id)) {
+            throw new BackupFailed("the backup " + id + " is not in " + this + " any more");
+        }
+        return content;
+    }
+
     /// Reads all files, and compares them with the checksums of the cut.
     ///
     /// @throws BackupFailed if the backup is incomplete or damaged, or the key is missing

@@ -28,7 +28,7 @@ final class FeedSnapshot {
         backup = found.backup();
         description = Objects.requireNonNull(found.description());
         try {
-            content = backup.listed();
+            content = backup.listed(id);
             owners =
                     description.groupMicros().isEmpty()
                             ? List.of()

@@ -30,7 +30,7 @@ record ArchivedMetadata(@Nullable SavedUsers users, BackupManifest manifest, Sav
         BackupManifest ofRows = own;
         try (LaterChanges in = LaterChanges.required(backup)) {
             BackupManifest latest = own;
-            long afterMicros = backup.described().stampMicros();
+            long afterMicros = content.stampMicros();
             long untilMicros = micros;
             for (var frame = in.next(); frame != null; frame = in.next()) {
                 latest = Objects.requireNonNullElse(in.manifest(), own);

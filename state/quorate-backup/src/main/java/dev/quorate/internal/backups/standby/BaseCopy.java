@@ -90,7 +90,7 @@ final class BaseCopy {
     private static @Nullable Chosen confirmed(
             BackupCatalog catalog, StoredBackup backup, BackupDescription description)
             throws IOException {
-        StoredBackup.Content content = backup.listed();
+        StoredBackup.Content content = backup.listed(description.id());
         if (!backup.isWhole()) {
             throw new BackupFailed("files of " + backup + " are missing");
         }
@@ -136,8 +136,8 @@ final class BaseCopy {
     }
 
     private static void load(LoaderClaim claim, StoredBackup backup) throws IOException {
-        StoredBackup.Content content = backup.listed();
         StandbyState.Base base = claim.state().base();
+        StoredBackup.Content content = backup.listed(base.backup());
         List<VShardId> all = claim.host.restore().vshards();
         ClosedShards shards = claim.shards(base.vshards());
         long bytes = 0;

@@ -31,13 +31,13 @@ final class DeliveryAttempts {
     /// After this time, a transaction begins no further message.
     private static final long LOCKED_NANOS = 100_000_000;
 
-    /// The time for which a transaction begins further messages on a lane, where a body of more
-    /// than a millisecond counts as slow.
-    private static final long EFFECT_NANOS = 600_000;
+    /// The time for which a transaction begins further messages on a lane. The messages of one
+    /// sender need a commit for each such time.
+    private static final long EFFECT_NANOS = 3_000_000;
 
     private final OutboxPort port;
     private final Scheduler scheduler;
-    private final BodyProfile profile = new BodyProfile();
+    private final BodyProfile profile = new BodyProfile(2 * EFFECT_NANOS);
 
     DeliveryAttempts(OutboxPort port) {
         this.port = port;

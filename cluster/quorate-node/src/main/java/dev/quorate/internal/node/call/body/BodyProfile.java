@@ -7,8 +7,6 @@ import java.util.concurrent.CopyOnWriteArraySet;
 /// What a node has learned about the transactions of one kind: a procedure, or a class of bodies.
 /// It affects only their speed. Thread-safe.
 public final class BodyProfile {
-    /// A run on a lane delays its group. What it takes beyond this time adds to a debt, and a
-    /// shorter run reduces it.
     private static final long RUN_NANOS = 1_000_000;
 
     /// Beyond this debt, the bodies take locks for [#PAUSE_FACTOR] times as long.
@@ -35,6 +33,18 @@ public final class BodyProfile {
     private long debtNanos;
     private long pausedUntilNanos;
     private double sharedPart;
+    private final long runNanos;
+
+    /// For the bodies of an application.
+    public BodyProfile() {
+        this(RUN_NANOS);
+    }
+
+    /// @param runNanos a run on a lane delays its group. What it takes beyond this time adds to a
+    ///   debt, and a shorter run reduces it
+    public BodyProfile(long runNanos) {
+        this.runNanos = runNanos;
+    }
 
     /// Whether a body may run on a lane now.
     synchronized boolean isQuick(long nowNanos) {
@@ -58,7 +68,7 @@ public final class BodyProfile {
                         debtNanos
                                 + nowNanos
                                 - beganNanos
-                                + (isDiscarded ? DISCARDED_NANOS : -RUN_NANOS));
+                                + (isDiscarded ? DISCARDED_NANOS : -runNanos));
         pausedUntilNanos = nowNanos + Math.min(PAUSE_NANOS_MAX, PAUSE_FACTOR * debtNanos);
     }
 

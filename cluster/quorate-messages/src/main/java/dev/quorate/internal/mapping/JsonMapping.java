@@ -14,6 +14,7 @@ import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamWriteConstraints;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonFactoryBuilder;
+import tools.jackson.core.util.JsonRecyclerPools;
 import tools.jackson.databind.AnnotationIntrospector;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationFeature;
@@ -50,6 +51,8 @@ public final class JsonMapping {
     public static JsonFactoryBuilder factory(StreamReadConstraints.Builder limits) {
         // names are the keys of maps: there may be millions, with any hashes
         return JsonFactory.builderWithJackson2Defaults()
+                // a pool for each thread would cost every new virtual thread 16 KB
+                .recyclerPool(JsonRecyclerPools.sharedConcurrentDequePool())
                 .streamReadConstraints(limits.maxNestingDepth(DEPTH_MAX).build())
                 .streamWriteConstraints(
                         StreamWriteConstraints.builder().maxNestingDepth(DEPTH_MAX).build())

@@ -228,7 +228,9 @@ public final class Rows {
                 row.length() >= PREFIX_BYTES + VSHARD_BYTES
                         && row.at(Long.BYTES) == GENERATIONS
                         && SHARD_KINDS.contains(row.at(GENERATION_BYTES));
-        return hasShard ? row.asBuffer().getShort(PREFIX_BYTES) : -1;
+        return hasShard
+                ? (row.at(PREFIX_BYTES) << Byte.SIZE) | Byte.toUnsignedInt(row.at(PREFIX_BYTES + 1))
+                : -1;
     }
 
     /// Whether a suffix is that of a data row.

@@ -171,10 +171,9 @@ public final class RegistryTable {
         return new RegistryTable(values, sessions, all, sequences, next);
     }
 
-    /// Whether a client may wait for one of the changes since an earlier table.
+    /// Whether a client or a node may wait for one of the changes since an earlier table.
     public boolean concernsClientsSince(RegistryTable earlier) {
-        return !clients.equals(earlier.clients)
-                || (clients.claimCount() > 0 && !values.equals(earlier.values));
+        return !clients.equals(earlier.clients) || !values.equals(earlier.values);
     }
 
     /// The kinds and names whose values or claims differ from those of an earlier table. The time

@@ -5,7 +5,9 @@ import dev.quorate.api.ReadLevel;
 import dev.quorate.internal.raft.Raft;
 import dev.quorate.types.LogPosition;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /// The reads of one group on this node: determines which applied state may answer each, and holds a
 /// read back until that state is reached.
@@ -18,11 +20,23 @@ final class GroupReads {
     /// For so long after a read, further ones are expected.
     private static final long IN_USE_NANOS = 10_000_000_000L;
 
+    /// The id of a request for the read index that is for no read.
+    static final long NO_READ = 0;
+
+    /// The leader may commit an entry only a little after this follower has stored it.
+    private static final int ASKS_MAX = 3;
+
     private final Queries queries;
     private final Raft raft;
     private final Turn turn;
     private final ArrayDeque<Request> confirmed = new ArrayDeque<>();
 
+    /// The bounded reads that the state machine has not answered, such as those of watches.
+    private final Set<Request> watching = new HashSet<>();
+
+    private long askedIndex;
+    private int asks;
+    private boolean isAsking;
     private long usedUntilNanos;
     private long appliedTerm;
     private long appliedMicros;
@@ -106,7 +120,35 @@ final class GroupReads {
     }
 
     void forget(Request request) {
-        confirmed.remove(request);
+        if (request.stage() == Request.Stage.READING) {
+            confirmed.remove(request);
+        }
+        if (!watching.isEmpty()) {
+            watching.remove(request);
+        }
+    }
+
+    /// Whether this follower asks for the commit index now, because watches would otherwise learn
+    /// of its last entries only with the next heartbeat.
+    boolean asksForCommit() {
+        long stored = raft.durableIndex();
+        if (watching.isEmpty() || raft.isLeader() || stored <= raft.commitIndex()) {
+            return false;
+        }
+        if (stored != askedIndex) {
+            askedIndex = stored;
+            asks = 0;
+        } else if (isAsking || asks == ASKS_MAX) {
+            return false;
+        }
+        asks++;
+        isAsking = true;
+        return true;
+    }
+
+    /// The leader has replied to [#asksForCommit].
+    void commitKnown() {
+        isAsking = false;
     }
 
     /// Passes the read to the state machine.
@@ -116,6 +158,9 @@ final class GroupReads {
         request.settled();
         request.served(served);
         request.position(new LogPosition(appliedTerm, raft.appliedIndex()), appliedMicros);
+        if (served == Served.BOUNDED) {
+            watching.add(request);
+        }
         queries.query(request);
         return true;
     }

@@ -364,6 +364,9 @@ final class GroupReplica {
         try {
             reads.release(); // an installed snapshot advances the state without an Applied
             checkProgress();
+            if (reads.asksForCommit()) {
+                step(new RaftInput.Read(GroupReads.NO_READ, false));
+            }
             if (evaluations != null) {
                 evaluations.flush();
             }
@@ -582,15 +585,16 @@ final class GroupReplica {
 
     /// Drops a request that was answered or abandoned.
     void forget(Request request) {
+        reads.forget(request);
         switch (request.stage()) {
             case PROPOSED -> {
                 writes.forget(request);
                 changes.forget(request);
             }
-            case READING -> reads.forget(request);
+
             case EVALUATING -> Objects.requireNonNull(evaluations).forget(request);
             case GATED -> Objects.requireNonNull(locks).forget(request);
-            case BATCHED, PARKED, FORWARDED, SETTLED -> {}
+            case BATCHED, PARKED, FORWARDED, READING, SETTLED -> {}
         }
     }
 
@@ -650,6 +654,8 @@ final class GroupReplica {
         Request request = requests.find(requestId);
         if (request != null) {
             reads.ready(request, index, lease);
+        } else if (requestId == GroupReads.NO_READ) {
+            reads.commitKnown();
         }
     }
 

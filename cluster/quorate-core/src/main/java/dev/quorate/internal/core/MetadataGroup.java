@@ -62,7 +62,7 @@ final class MetadataGroup implements Applier, MetadataListener {
     private @Nullable String batchFailure;
     private long foundedInTerm;
     private boolean changed;
-    private boolean concernsClients;
+    private boolean mayEndWaits;
     private boolean founded;
 
     /// @param founding the entry that founds the cluster; null if this node does not found one
@@ -220,7 +220,7 @@ final class MetadataGroup implements Applier, MetadataListener {
         changed |= !after.differsOnlyInLocksFrom(before);
         founded = after.founded();
         isSaveDue |= hasArchive(before) != hasArchive(after);
-        concernsClients |= after.registry().concernsClientsSince(before.registry());
+        mayEndWaits |= after.registry().concernsClientsSince(before.registry());
         turn.emit(new NodeEffect.MetadataChanged(before, after));
         if (!before.founded() && after.founded()) {
             turn.trace(
@@ -303,9 +303,9 @@ final class MetadataGroup implements Applier, MetadataListener {
         if (failure != null) {
             group.applyFailed(failure);
         }
-        if (concernsClients) {
+        if (mayEndWaits) {
             // a lock that waited for the next heartbeat would take a hundred times as long
-            concernsClients = false;
+            mayEndWaits = false;
             group.step(new RaftInput.AnnounceCommit());
         }
         save(group, isSaveDue ? 1 : saveEvery);

@@ -501,7 +501,8 @@ class ClientCoreTest {
         assertThat(sent).hasSize(KeyWindows.RUNNING_MAX + 2);
 
         pass(12_000);
-assertThat(ends).hasSize(5_001)
+        assertThat(ends)
+                .hasSize(5_001)
                 .filteredOn(CallEnd.NotApplied.class::isInstance)
                 .hasSizeGreaterThan(4_000);
         write("hot");

@@ -165,6 +165,22 @@ class RaftReadTest {
     }
 
     @Test
+    void aReadIndexCommitsNoEntryOfAnEarlierLeader() {
+        RaftDriver follower = RaftDriver.fresh();
+        follower.receive(
+                        N3,
+                        RaftDriver.append(1, LogPosition.ZERO, 0, RaftDriver.entry(1, 1, "lost")))
+                .persistAll();
+        follower.receive(N2, beat(2, 0, 0, 0)).persistAll();
+        follower.step(READ);
+
+        follower.receive(N2, new ReadIndexReply(2, 42, 1));
+
+        assertThat(follower.effects).contains(new ReadReady(42, 1, false));
+        assertThat(follower.raft.commitIndex()).isZero();
+    }
+
+    @Test
     void aFollowersReadWaitsForTheLeadersFirstCommit() {
         RaftDriver leader = RaftDriver.fresh().timeout();
         leader.receive(N2, new RaftMessage.PreVoteReply(1, true)).persistAll();

@@ -6,17 +6,23 @@ import java.util.Map;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
-/// Limits the writes to one key that a client has in progress. Further ones wait here in their
+/// Limits the calls to one key that a client has in progress. Further ones wait here in their
 /// order, so that a slow key takes neither all places of the connections, nor the client's share of
 /// remembered results (rule G1).
 final class KeyWindows {
-    static final int RUNNING_MAX = 256;
+    static final int WRITES_MAX = 256;
+
+    /// Reads may wait for a change.
+    static final int READS_MAX = 4_096;
+
+    private static final int MESSAGE_AT = 3;
 
     private final Map<Target, Window> windows = new HashMap<>();
 
-    private record Target(String subject, String key) {}
+    /// @param message of a read; empty for writes
+    private record Target(String subject, String key, String message) {}
 
-    /// The writes to one key.
+    /// The writes to one key, or its reads with one message.
     final class Window {
         private final Target target;
         private final SequencedSet<Runnable> waiting = new LinkedHashSet<>();
@@ -26,9 +32,9 @@ final class KeyWindows {
             this.target = target;
         }
 
-        /// Runs `start` now, or when the write has its turn.
+        /// Runs `start` now, or when the call has its turn.
         void enter(Runnable start) {
-            if (running < RUNNING_MAX) {
+            if (running < (target.message().isEmpty() ? WRITES_MAX : READS_MAX)) {
                 running++;
                 start.run();
             } else {
@@ -36,7 +42,7 @@ final class KeyWindows {
             }
         }
 
-        /// The write that has entered with `start` has ended.
+        /// The call that has entered with `start` has ended.
         void leave(Runnable start) {
             if (waiting.remove(start)) {
                 return;
@@ -52,8 +58,10 @@ final class KeyWindows {
     /// The window that a command must enter at once; null if it needs none.
     @Nullable Window of(ClientCommand command) {
         String key = command.key();
-        return key == null || !command.isWrite()
-                ? null
-                : windows.computeIfAbsent(new Target(command.subject(), key), Window::new);
+        if (key == null || !command.runsHandler()) {
+            return null;
+        }
+        String message = command.isWrite() ? "" : command.words().get(MESSAGE_AT);
+        return windows.computeIfAbsent(new Target(command.subject(), key, message), Window::new);
     }
 }

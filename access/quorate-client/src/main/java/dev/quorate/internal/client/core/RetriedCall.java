@@ -341,7 +341,7 @@ public final class RetriedCall {
                         + ": "
                         + (hasTurn
                                 ? cause
-                                : "earlier writes to its key have not ended; send fewer at a"
+                                : "earlier calls to its key have not ended; send fewer at a"
                                         + " time"));
     }
 

@@ -494,11 +494,11 @@ class ClientCoreTest {
     void aBacklogOfOneKeyWaitsInTheClientAndHoldsUpNoOtherKey() {
         IntStream.range(0, 5_000).forEach(_ -> write("hot"));
         write("other");
-        assertThat(sent).hasSize(KeyWindows.RUNNING_MAX + 1);
+        assertThat(sent).hasSize(KeyWindows.WRITES_MAX + 1);
         assertThat(last().words()).contains("other");
 
         reply(sent.getFirst(), "+1");
-        assertThat(sent).hasSize(KeyWindows.RUNNING_MAX + 2);
+        assertThat(sent).hasSize(KeyWindows.WRITES_MAX + 2);
 
         pass(12_000);
         assertThat(ends)
@@ -508,6 +508,25 @@ class ClientCoreTest {
         write("hot");
         pass(1_500);
         assertThat(last().words()).contains("hot");
+    }
+
+    @Test
+    void readsThatWaitOnOneKeyLeaveRoomForOtherKeysAndMessages() {
+        IntStream.range(0, 5_000).forEach(_ -> read("hot", "Await"));
+        read("other", "Await");
+        read("hot", "Get");
+        pass(1_000);
+
+        assertThat(sent).hasSize(KeyWindows.READS_MAX + 2);
+    }
+
+    private void read(String key, String message) {
+        step(() ->
+                core.call(
+                        ClientCommand.onKey(
+                                ClientCommand.Kind.READ, "Q.READ", "t", key, message, "{}"),
+                        10 * SECOND,
+                        ends::add));
     }
 
     @Test

@@ -69,6 +69,8 @@ class BackupJobsTest {
         }
         StoredBackup files = stored(backup);
         assertThat(files.verified().keys()).isEqualTo(50);
+        assertThatThrownBy(() -> files.listed("of a renamed backup"))
+                .hasMessageContaining("any more");
 
         Path properties = backup.resolve("backup.properties");
         String description = Files.readString(properties);

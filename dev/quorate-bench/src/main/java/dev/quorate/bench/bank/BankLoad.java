@@ -11,7 +11,7 @@ public enum BankLoad implements ApplicationLoad {
     HOT_KEY("update of one hot key", Call.HOT_KEY, 64),
     TRANSFER("transfer", Call.TRANSFER, 64),
     TRANSFER_ALONE("transfer", Call.TRANSFER, 1),
-    TRANSFERS_IN_FLIGHT("transfer, 40 in flight per thread", Call.TRANSFERS, 64),
+    TRANSFERS_IN_FLIGHT("transfer, 40 in flight per thread", Call.TRANSFERS, 8),
     TPC_B("like TPC-B", Call.TPC_B, 64),
     TRANSFER_IN_SLOT("transfer within a slot", Call.TRANSFER_IN_SLOT, 64),
     LOCK_ALONE("lock and unlock", Call.LOCK, 1);

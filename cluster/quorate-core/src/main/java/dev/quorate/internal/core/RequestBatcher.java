@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// The load is the most requests that were in progress at once lately. A batch starts when it has
 /// half of them, so that one fills while the other runs. No request waits under a light load, and
 /// none longer than [BatchLimits#waitNanos], except for a few writes among many reads: alone, each
-/// would cost as much as twenty reads.
+/// would have its own fsyncs and packets.
 final class RequestBatcher {
 
     /// A peak of the load counts for one to two of these periods.

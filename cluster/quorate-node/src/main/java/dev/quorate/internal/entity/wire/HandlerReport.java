@@ -27,7 +27,7 @@ public record HandlerReport(
                     List.of(),
                     List.of());
 
-    /// A node of 0.4.0 reports neither unreadable values nor late timers.
+    /// During a rolling upgrade, the reports of other nodes may lack the last two lists.
     public HandlerReport {
         unreadable = Objects.requireNonNullElse(unreadable, List.of());
         late = Objects.requireNonNullElse(late, List.of());

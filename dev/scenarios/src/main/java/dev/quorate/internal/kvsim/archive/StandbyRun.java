@@ -404,7 +404,10 @@ public final class StandbyRun {
         bank.repeat(
                 Duration.ofMillis(100),
                 () -> {
-                    if (source.state() == null && hasWholeStandby()) {
+                    if (RestoreState.in(source.view.settings()) != null) {
+                        // a misuse that was proposed just before the source reopened
+                        cancel(source);
+                    } else if (source.state() == null && hasWholeStandby()) {
                         source.command(
                                 "hand-over", host -> new HandOver(host, archive.timing).begin());
                     }

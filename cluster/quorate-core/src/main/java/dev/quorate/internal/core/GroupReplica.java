@@ -47,6 +47,7 @@ final class GroupReplica {
 
     private final GroupWrites writes = new GroupWrites();
     private final GroupReads reads;
+    private final ReadQuestions questions = new ReadQuestions();
     private final GroupChanges changes = new GroupChanges();
     private final LaneWork lane;
     private final Effects effects = this::execute;
@@ -300,7 +301,7 @@ final class GroupReplica {
 
     void read(Request request) {
         request.reading();
-        step(new RaftInput.Read(request.id(), request.mayUseLease()));
+        questions.add(request);
     }
 
     void wakeup() {
@@ -364,6 +365,7 @@ final class GroupReplica {
         try {
             reads.release(); // an installed snapshot advances the state without an Applied
             checkProgress();
+            questions.ask(requests::nextId, this::step);
             if (reads.asksForCommit()) {
                 step(new RaftInput.Read(GroupReads.NO_READ, false));
             }
@@ -616,7 +618,7 @@ final class GroupReplica {
             case RaftEffect.ReadReady(long requestId, long index, boolean lease) ->
                     readReady(requestId, index, lease);
             case RaftEffect.Rejected(long requestId, RaftEffect.Reason reason, Member _) ->
-                    requests.rejected(requestId, reason);
+                    rejected(requestId, reason);
             case RaftEffect.RoleChanged changed -> roleChanged(changed);
             case RaftEffect.ConfigurationChanged changed -> configurationChanged(changed);
             case RaftEffect.TransferEnded(var target) -> transferEnded(target.toString());
@@ -650,12 +652,25 @@ final class GroupReplica {
         }
     }
 
-    private void readReady(long requestId, long index, boolean lease) {
-        Request request = requests.find(requestId);
-        if (request != null) {
-            reads.ready(request, index, lease);
-        } else if (requestId == GroupReads.NO_READ) {
+    private void readReady(long id, long index, boolean lease) {
+        List<Request> asked = questions.answered(id);
+        if (asked == null) {
             reads.commitKnown();
+            return;
+        }
+        for (Request read : asked) {
+            if (!read.hasEnded()) {
+                reads.ready(read, index, lease);
+            }
+        }
+    }
+
+    private void rejected(long id, RaftEffect.Reason reason) {
+        List<Request> asked = questions.answered(id);
+        if (asked == null) {
+            requests.rejected(id, reason);
+        } else {
+            asked.forEach(read -> requests.rejected(read.id(), reason));
         }
     }
 

@@ -125,6 +125,11 @@ final class Requests {
         reads.release(turn.now().nanos(), this::route);
     }
 
+    /// An id that no request has.
+    long nextId() {
+        return ++lastId;
+    }
+
     /// Accepts a new request if there is room for it, else refuses it.
     @Nullable Request admit(@Nullable NodeId origin, long clientId, Request.Content content) {
         return admit(new Request(++lastId, origin, clientId, content));

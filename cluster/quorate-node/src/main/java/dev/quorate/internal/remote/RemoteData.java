@@ -63,8 +63,9 @@ public final class RemoteData {
 
     /// The reply of a procedure.
     ///
-    /// @param key whose leader should have got the call; empty if a client should keep to one node
-    public record Called(Bytes reply, String key) {}
+    /// @param key its first key; empty if it declares none
+    /// @param isRouted whether such calls should go to the leader of that key, and not to one node
+    public record Called(Bytes reply, String key, boolean isRouted) {}
 
     RemoteData(RemoteParts parts) {
         cluster = parts.cluster();

@@ -99,8 +99,8 @@ final class RemoteTransactions {
         this.owner = owner;
         calls = new TransactionCalls(node);
         starts = new CallbackThreads(node.scheduler()::spawn);
-        transactions = new SenderWindows(node.scheduler(), COUNTED_NANOS);
-        queries = new SenderWindows(node.scheduler(), QUERY_COUNTED_NANOS);
+        transactions = new SenderWindows(node.scheduler(), starts, COUNTED_NANOS);
+        queries = new SenderWindows(node.scheduler(), Runnable::run, QUERY_COUNTED_NANOS);
     }
 
     CompletableFuture<List<Bytes>> batch(
@@ -108,16 +108,16 @@ final class RemoteTransactions {
             List<Function<Transaction, Bytes>> steps,
             Identity id,
             Duration limit) {
-        return inTurn(
-                callerOf(id.id(), "batch"),
-                limit,
-                left ->
-                        transact(
-                                "batch",
-                                id,
+        long endNanos = node.scheduler().nanos() + limit.toNanos();
+        Function<Transaction, List<Bytes>> body =
+                tx -> steps.stream().map(step -> step.apply(tx)).toList();
+        return spawn(
+                starts,
+                () ->
+                        inTurn(
+                                callerOf(id.id(), "batch"),
                                 keys,
-                                tx -> steps.stream().map(step -> step.apply(tx)).toList(),
-                                left));
+                                () -> transact("batch", id, keys, body, node.until(endNanos))));
     }
 
     CompletableFuture<RemoteData.Called> call(
@@ -149,27 +149,12 @@ final class RemoteTransactions {
         String scope = "call " + name;
         return switch (procedure.body()) {
             case Procedure.Transacts(var keysOf, var code) ->
-                    inTurn(
-                            callerOf(id, scope),
-                            limit,
-                            left -> {
-                                List<String> keys = keysOf.apply(message);
-                                return transact(
-                                                scope,
-                                                identity,
-                                                keys,
-                                                tx ->
-                                                        List.of(
-                                                                replies.encode(
-                                                                        code.apply(tx, message))),
-                                                left)
-                                        .thenApply(reply ->
-                                                new RemoteData.Called(
-                                                        reply.getFirst(),
-                                                        profileOf(scope).isContended()
-                                                                ? ""
-                                                                : keys.getFirst()));
-                            });
+                    transacting(
+                            scope,
+                            identity,
+                            () -> keysOf.apply(message),
+                            tx -> List.of(replies.encode(code.apply(tx, message))),
+                            limit);
             case Procedure.Asks(var code) ->
                     query(
                             callerOf(id, scope),
@@ -178,21 +163,50 @@ final class RemoteTransactions {
         };
     }
 
+    private CompletableFuture<RemoteData.Called> transacting(
+            String scope,
+            Identity identity,
+            Supplier<List<String>> keysOf,
+            Function<Transaction, List<Bytes>> body,
+            Duration limit) {
+        long endNanos = node.scheduler().nanos() + limit.toNanos();
+        return spawn(
+                starts,
+                () -> {
+                    List<String> keys = keysOf.get();
+                    return inTurn(
+                                    callerOf(identity.id(), scope),
+                                    keys,
+                                    () ->
+                                            transact(
+                                                    scope,
+                                                    identity,
+                                                    keys,
+                                                    body,
+                                                    node.until(endNanos)))
+                            .thenApply(reply ->
+                                    new RemoteData.Called(
+                                            reply.getFirst(),
+                                            keys.getFirst(),
+                                            !profileOf(scope).isContended()));
+                });
+    }
+
     private CompletableFuture<RemoteData.Called> query(
             String caller, Duration limit, Supplier<Bytes> body) {
-        return inWindow(
-                queries,
-                caller,
-                task -> node.scheduler().spawnPreemptible(WriteId.idOf(caller), task),
-                limit,
-                left -> {
-                    if (left.toNanos() <= 1) {
+        long endNanos = node.scheduler().nanos() + limit.toNanos();
+        Executor threads = task -> node.scheduler().spawnPreemptible(WriteId.idOf(caller), task);
+        Supplier<CompletableFuture<RemoteData.Called>> run =
+                () -> {
+                    if (node.until(endNanos).toNanos() <= 1) {
                         throw new RemoteError(
                                 RemoteError.Code.TRYAGAIN,
                                 "earlier calls of this client have used up its deadline");
                     }
-                    return CompletableFuture.completedFuture(new RemoteData.Called(body.get(), ""));
-                });
+                    return CompletableFuture.completedFuture(
+                            new RemoteData.Called(body.get(), "", /* isRouted= */ false));
+                };
+        return inWindow(queries, caller, "", () -> spawn(threads, run));
     }
 
     /// Each procedure of a client takes turns as a caller of its own (rule G1).
@@ -291,24 +305,23 @@ final class RemoteTransactions {
                 : failure;
     }
 
-    /// @param start gets the time that is left
+    /// @param start does not block
     private <T> CompletableFuture<T> inTurn(
-            String caller, Duration limit, Function<Duration, CompletableFuture<T>> start) {
-        return inWindow(transactions, caller, starts, limit, start);
+            String caller, List<String> keys, Supplier<CompletableFuture<T>> start) {
+        return inWindow(transactions, caller, keys.isEmpty() ? "" : keys.getFirst(), start);
     }
 
     private <T> CompletableFuture<T> inWindow(
             SenderWindows windows,
             String sender,
-            Executor threads,
-            Duration limit,
-            Function<Duration, CompletableFuture<T>> start) {
-        long endNanos = node.scheduler().nanos() + limit.toNanos();
+            String key,
+            Supplier<CompletableFuture<T>> start) {
         CompletableFuture<T> result = new CompletableFuture<>();
         windows.submit(
                 sender,
+                key,
                 () -> {
-                    GivingUp.relay(spawn(threads, () -> start.apply(node.until(endNanos))), result);
+                    GivingUp.relay(started(start), result);
                     return result;
                 });
         return result;

@@ -1,7 +1,7 @@
 package dev.quorate.internal.remote;
 
+import dev.quorate.internal.effect.FairQueue;
 import dev.quorate.internal.node.Scheduler;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -9,15 +9,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /// Limits the calls of a procedure that one client runs on this node at a time. Its further ones
-/// wait here, so that a burst does not queue ahead of other work (rule G1). Thread-safe.
+/// wait here, where their first keys take turns, so that a burst does not queue ahead of other work
+/// (rule G1). Thread-safe.
 final class SenderWindows {
     /// As many as can share one attempt.
     static final int RUNNING_MAX = 256;
 
     private final Scheduler scheduler;
+    private final Executor late;
     private final long countedNanos;
     private final Map<String, Window> bySender = new HashMap<>();
 
@@ -31,28 +34,34 @@ final class SenderWindows {
         /// When each began, the oldest first.
         final SequencedMap<Work, Long> running = new LinkedHashMap<>();
 
-        final ArrayDeque<Work> waiting = new ArrayDeque<>();
+        final FairQueue<Work> waiting = new FairQueue<>();
         boolean hasTimer;
     }
 
+    /// @param late starts the calls that have waited
     /// @param countedNanos after this time a call is taken to wait, and holds back no other
-    SenderWindows(Scheduler scheduler, long countedNanos) {
+    SenderWindows(Scheduler scheduler, Executor late, long countedNanos) {
+        this.late = late;
         this.countedNanos = countedNanos;
         this.scheduler = scheduler;
     }
 
-    /// Starts a transaction now, or after earlier ones of its sender.
-    void submit(String sender, Work work) {
-        update(sender, window -> window.waiting.add(work));
+    /// Starts a call now, on this thread, or when its key has the turn.
+    void submit(String sender, String key, Work work) {
+        FairQueue.Owner owner = new FairQueue.Owner(0, "", key);
+        admitAfter(sender, window -> window.waiting.add(owner, work))
+                .forEach(admitted -> start(sender, admitted));
     }
 
     private void update(String sender, Consumer<Window> change) {
-        for (Work work : admitAfter(sender, change)) {
-            var _ =
-                    work.start()
-                            .whenComplete((_, _) ->
-                                    update(sender, window -> window.running.remove(work)));
-        }
+        admitAfter(sender, change).forEach(work -> late.execute(() -> start(sender, work)));
+    }
+
+    private void start(String sender, Work work) {
+        var _ =
+                work.start()
+                        .whenComplete(
+                                (_, _) -> update(sender, window -> window.running.remove(work)));
     }
 
     private synchronized List<Work> admitAfter(String sender, Consumer<Window> change) {
@@ -62,6 +71,7 @@ final class SenderWindows {
         List<Work> admitted = new ArrayList<>(1);
         while (!window.waiting.isEmpty() && hasRoom(window, nowNanos)) {
             admitted.add(window.waiting.remove());
+            window.waiting.endTurn();
             window.running.put(admitted.getLast(), nowNanos);
         }
         if (!window.waiting.isEmpty() && !window.hasTimer) {

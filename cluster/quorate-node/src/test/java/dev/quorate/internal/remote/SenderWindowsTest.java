@@ -50,13 +50,15 @@ class SenderWindowsTest {
                     return future.resultNow();
                 }
             };
-    private final SenderWindows windows = new SenderWindows(scheduler, COUNTED_NANOS);
+    private final SenderWindows windows =
+            new SenderWindows(scheduler, Runnable::run, COUNTED_NANOS);
 
     private void submit(String sender, int count) {
         for (int i = 0; i < count; i++) {
             CompletableFuture<Boolean> end = new CompletableFuture<>();
             windows.submit(
                     sender,
+                    "hot",
                     () -> {
                         started.add(end);
                         return end;
@@ -73,6 +75,24 @@ class SenderWindowsTest {
         started.getFirst().complete(true);
 
         assertThat(started).hasSize(RUNNING_MAX + 2);
+    }
+
+    @Test
+    void anotherKeyOvertakesTheBacklogOfOne() {
+        submit("burst", 4 * RUNNING_MAX);
+        CompletableFuture<Boolean> other = new CompletableFuture<>();
+        windows.submit(
+                "burst",
+                "other",
+                () -> {
+                    started.add(other);
+                    return other;
+                });
+
+        started.get(0).complete(true);
+        started.get(1).complete(true);
+
+        assertThat(started).hasSize(RUNNING_MAX + 2).last().isSameAs(other);
     }
 
     @Test

@@ -32,6 +32,11 @@ final class KeyWindows {
             this.target = target;
         }
 
+        /// Whether it holds calls whose keys were not known when they began.
+        boolean isOfUnknownKeys() {
+            return target.key().isEmpty();
+        }
+
         /// Runs `start` now, or when the call has its turn.
         void enter(Runnable start) {
             if (running < (target.message().isEmpty() ? WRITES_MAX : READS_MAX)) {
@@ -56,8 +61,9 @@ final class KeyWindows {
     }
 
     /// The window that a command must enter at once; null if it needs none.
-    @Nullable Window of(ClientCommand command) {
-        String key = command.key();
+    ///
+    /// @param key see [ProcedureRoutes#keyOf]
+    @Nullable Window of(ClientCommand command, @Nullable String key) {
         if (key == null || !command.runsHandler()) {
             return null;
         }

@@ -46,9 +46,10 @@ public final class RetriedCall {
     private final long untilNanos;
     private final Runnable resume = this::send;
     private final Runnable start = this::start;
-    private final KeyWindows.@Nullable Window window;
+
     private final ClientTimers.Timer deadline;
     private final List<NodeConnection> inFlight = new ArrayList<>(1);
+    private KeyWindows.@Nullable Window window;
     private ClientTimers.Timer pause = ClientTimers.Timer.NONE;
     private List<String> identity = List.of();
     private WriteSeries.@Nullable SequenceNumber sequenceNumber;
@@ -85,7 +86,12 @@ public final class RetriedCall {
         deadline =
                 core.timers.deadlineAfter(
                         limitNanos, () -> giveUp("TRYAGAIN", "the deadline has passed"));
-        window = core.windows.of(command);
+        enterWindow();
+    }
+
+    private void enterWindow() {
+        hasTurn = false;
+        window = core.windows.of(command, core.routes.keyOf(command));
         if (window == null) {
             start();
         } else {
@@ -111,6 +117,14 @@ public final class RetriedCall {
     private void send() {
         if (hasEnded || leftNanos() < 0) {
             return; // its deadline is about to end it
+        }
+        if (window != null
+                && window.isOfUnknownKeys()
+                && address.isEmpty()
+                && !"".equals(core.routes.keyOf(command))) {
+            window.leave(start);
+            enterWindow();
+            return;
         }
         NodeConnections connections = core.connections;
         NodeConnection connection = connections.choose(core.routes.routed(command), avoided);
@@ -235,8 +249,9 @@ public final class RetriedCall {
             if (own != null && (error == null || !error.code().equals("TRYAGAIN"))) {
                 own.used(connection, reply.textLength());
             }
-            if (asksForKey && reply instanceof RespValue.Items) {
-                core.routes.learn(command, reply.at(1).text(), core.timers.nanos());
+            if (asksForKey && reply instanceof RespValue.Items(List<RespValue> items)) {
+                boolean isRouted = !items.get(1).text().isEmpty();
+                core.routes.learn(command, items.getLast().text(), isRouted, core.timers.nanos());
                 end(new CallEnd.Replied(reply.at(0), time, connection.address));
             } else if (error == null || RESULTS.contains(error.code())) {
                 end(new CallEnd.Replied(reply, time, connection.address));

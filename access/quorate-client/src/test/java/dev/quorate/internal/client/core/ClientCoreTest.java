@@ -604,6 +604,19 @@ class ClientCoreTest {
     }
 
     @Test
+    void aBacklogOfOneKeyHoldsUpNoOtherCallOfItsProcedure() {
+        IntStream.range(0, 5_000).forEach(_ -> pay("hot"));
+        pay("other");
+        assertThat(sent).hasSize(KeyWindows.WRITES_MAX);
+
+        reply(sent.getFirst(), "*3\r\n+7\r\n+\r\n+hot"); // its calls contend
+        pass(100);
+
+        assertThat(sent).hasSizeLessThanOrEqualTo(2 * KeyWindows.WRITES_MAX + 1);
+        assertThat(last().text()).contains("other");
+    }
+
+    @Test
     void aNodeWithProtocol1GetsNoCommandAndTheErrorNamesTheRemedy() {
         protocol = 1;
         write("k");

@@ -83,7 +83,8 @@ final class EntityCommands {
                 () -> data.call(name, json, id(), once(), limit),
                 called -> {
                     Reply result = new Reply.Bulk(called.reply());
-                    return wantsKey ? Reply.list(result, Reply.text(called.key())) : result;
+                    Reply route = Reply.text(called.isRouted() ? called.key() : "");
+                    return wantsKey ? Reply.list(result, route, Reply.text(called.key())) : result;
                 });
     }
 

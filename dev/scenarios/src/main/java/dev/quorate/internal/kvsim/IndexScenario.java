@@ -1,5 +1,6 @@
 package dev.quorate.internal.kvsim;
 
+import dev.quorate.internal.kvsim.indexes.EditedItems;
 import dev.quorate.internal.kvsim.indexes.IndexedItems;
 import dev.quorate.internal.sim.SimCluster;
 import java.util.Locale;
@@ -17,7 +18,10 @@ public enum IndexScenario implements CountingScenario {
     INDEXES,
 
     /// At the end all entities are deleted, and the archive is restored to a point in time.
-    INDEXES_RESTORE;
+    INDEXES_RESTORE,
+
+    /// Writes change single columns, and sums run beside transfers.
+    INDEXES_EDITS;
 
     @Override
     public String label() {
@@ -26,6 +30,8 @@ public enum IndexScenario implements CountingScenario {
 
     @Override
     public Map<String, Integer> playCounting(SimCluster cluster) {
-        return IndexedItems.play(cluster, this == INDEXES_RESTORE);
+        return this == INDEXES_EDITS
+                ? EditedItems.play(cluster)
+                : IndexedItems.play(cluster, this == INDEXES_RESTORE);
     }
 }

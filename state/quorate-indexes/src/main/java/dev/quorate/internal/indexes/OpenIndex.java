@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /// The indexes in one store of a replica, and the steps that bring them up to its rows (ADR 103).
 /// One thread uses it at a time.
@@ -189,18 +189,15 @@ final class OpenIndex implements AutoCloseable {
                                     changed.addAll(names);
                                     return changed.size() < stepRows;
                                 });
-        BiFunction<EntityName, ColumnIndex, EntityWrite.Effect> effects =
-                rows.recent().since(position);
+        var effects = rows.recent().since(position);
         for (EntityName name : changed.stream().sorted(STORED_ORDER).toList()) {
-            renew(name, rows, effects);
+            renew(name, rows, effects.apply(name));
         }
         position = reached;
     }
 
     private void renew(
-            EntityName name,
-            MarkedRows rows,
-            BiFunction<EntityName, ColumnIndex, EntityWrite.Effect> effects)
+            EntityName name, MarkedRows rows, Function<ColumnIndex, EntityWrite.Effect> effects)
             throws IOException {
         String key = name.name().toUtf8();
         StoredRow row = null;
@@ -211,7 +208,7 @@ final class OpenIndex implements AutoCloseable {
                     || name.slot() / KeySlot.PER_VSHARD > progressOf(index).vshards()) {
                 continue;
             }
-            EntityWrite.Effect effect = effects.apply(name, index);
+            EntityWrite.Effect effect = effects.apply(index);
             if (effect instanceof EntityWrite.Kept) {
                 continue;
             }

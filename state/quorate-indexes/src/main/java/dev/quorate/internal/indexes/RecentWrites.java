@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /// All writes of a replica's indexed entities, from a position up to some frozen rows.
 ///
@@ -16,7 +16,7 @@ record RecentWrites(long firstPosition, List<EntityWrite> writes, List<ColumnInd
 
     /// What has happened to each entry since a position. An index at that position may have read
     /// any of the later rows.
-    BiFunction<EntityName, ColumnIndex, EntityWrite.Effect> since(long position) {
+    Function<EntityName, Function<ColumnIndex, EntityWrite.Effect>> since(long position) {
         // reading a busy entity once is cheaper than examining its writes
         Map<EntityName, Optional<EntityWrite>> only = new HashMap<>();
         for (EntityWrite write : position < firstPosition ? List.<EntityWrite>of() : writes) {
@@ -24,9 +24,10 @@ record RecentWrites(long firstPosition, List<EntityWrite> writes, List<ColumnInd
                 only.merge(write.name, Optional.of(write), (_, _) -> Optional.empty());
             }
         }
-        return (name, index) ->
-                only.getOrDefault(name, Optional.empty())
-                        .map(write -> write.effectOn(index, indexes))
-                        .orElseGet(EntityWrite.Unknown::new);
+        return name -> {
+            EntityWrite write = only.getOrDefault(name, Optional.empty()).orElse(null);
+            return index ->
+                    write == null ? new EntityWrite.Unknown() : write.effectOn(index, indexes);
+        };
     }
 }

@@ -127,20 +127,23 @@ final class TermCache {
     }
 
     private static Bytes replaced(Bytes rows, Bytes changed, @Nullable Bytes changedValue) {
-        BytesWriter out = new BytesWriter();
-        Bytes missing = changedValue;
+        int from = 0;
+        int length = 0;
         for (BytesReader in = new BytesReader(rows); in.hasMore(); ) {
             Bytes row = in.bytes();
-            Bytes value = in.bytes();
-            if (missing != null && !isBefore(row, changed)) {
-                out.bytes(changed).bytes(missing);
-                missing = null;
+            int size = 2 * Integer.BYTES + row.length() + in.bytes().length();
+            if (!isBefore(row, changed)) {
+                length = row.equals(changed) ? size : 0;
+                break;
             }
-            if (!row.equals(changed)) {
-                out.bytes(row).bytes(value);
-            }
+            from += size;
         }
-        return (missing == null ? out : out.bytes(changed).bytes(missing)).finish();
+        BytesWriter out = new BytesWriter().raw(rows.toByteArray(), from);
+        if (changedValue != null) {
+            out.bytes(changed).bytes(changedValue);
+        }
+        byte[] rest = rows.slice(from + length, rows.length()).toByteArray();
+        return out.raw(rest, rest.length).finish();
     }
 
     /// Any rows of the source may have changed.

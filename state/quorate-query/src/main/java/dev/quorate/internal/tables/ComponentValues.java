@@ -73,7 +73,7 @@ public final class ComponentValues {
 
     /// Whether a column whose components have these classes may drop nanoseconds.
     public static boolean dropsNanos(Column column, Set<Class<?>> classes) {
-        return column.type() == ValueType.LONG && !Collections.disjoint(classes, FINE_TIMES);
+        return column.type() == ValueType.LONG && !Collections.disjoint(FINE_TIMES, classes);
     }
 
     /// Milliseconds with the nanoseconds that were dropped from them.

@@ -1,5 +1,6 @@
 package dev.quorate.admin;
 
+import dev.quorate.internal.admin.http.RepairService;
 import dev.quorate.api.ClusterRole;
 import dev.quorate.changes.ChangeFeed;
 import dev.quorate.changes.FeedFilter;
@@ -161,6 +162,7 @@ public final class NodeAdmin implements AutoCloseable {
                                 history,
                                 doctor,
                                 new EntitiesService(node),
+new RepairService(node, events::patching),
                                 new OutboxService(node),
                                 new LocksService(node),
                                 new RedisUsersService(node),

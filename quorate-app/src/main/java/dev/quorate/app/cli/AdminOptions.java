@@ -1,5 +1,6 @@
 package dev.quorate.app.cli;
 
+import java.util.stream.Stream;
 import dev.quorate.app.cluster.ClusterLocator;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.DebugBundle;
@@ -300,6 +301,15 @@ final class AdminOptions {
                             .print(TerminalColours.paint(PrintableText.lines(lines)));
         }
         out.flush();
+    }
+
+    /// Prints lines as they are, so they must be JSON or printable.
+    ///
+    /// @return false if the reader of the output has gone
+    boolean printLines(Stream<String> lines) {
+        PrintWriter out = spec.commandLine().getOut();
+        lines.forEach(out::println);
+        return !out.checkError() && !System.out.checkError();
     }
 
     /// The token of a node's directory; the other one if there is none, or it cannot be read.

@@ -1,5 +1,12 @@
 package dev.quorate.app.cli;
 
+import java.util.List;
+import java.util.ArrayList;
+import java.nio.file.Path;
+import dev.quorate.internal.entity.wire.ExactJson;
+import java.nio.file.Files;
+import java.util.Objects;
+import java.io.InputStream;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.internal.admin.http.AdminApi;
 import dev.quorate.internal.admin.http.AdminRequests;
@@ -17,19 +24,15 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.cfg.JsonNodeFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/// `quorate entity`: one entity of an application as JSON, or the sizes of all types.
+/// `quorate entity`: shows, lists and repairs the entities of an application.
 @Command(
         name = "entity",
         description =
-                "Prints an application's entity as JSON, with its value, timer and collections;"
-                        + " this needs the role admin. Without arguments, lists the sizes of all"
-                        + " types, and the progress of backfills.")
+                "Lists the entities of a TYPE, prints one as JSON with its timer and collections, or"
+                        + " patches them; this needs the role admin. Without arguments, lists the sizes"
+                        + " of all types, and the progress of backfills.")
 public final class EntityCommand implements Callable<Integer> {
-    private static final JsonMapper EXACT =
-            JsonMapper.builderWithJackson2Defaults()
-                    .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-                    .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-                    .build();
+    
 
     @Mixin private AdminOptions options = new AdminOptions();
 
@@ -50,8 +53,34 @@ public final class EntityCommand implements Callable<Integer> {
     @Option(
             names = "--limit",
             paramLabel = "N",
-            description = "Elements of each collection, or timers; 100 by default.")
+            description = "Entities to list; all by default. Also elements of each collection, or timers; 100 by default.")
     private @Nullable Integer limit;
+
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys that begin with this.")
+    private @Nullable String prefix;
+
+    @Option(
+            names = "--where",
+            paramLabel = "FIELD=VALUE",
+            description = "Only entities with this value; with != those without. Can be repeated.")
+    private List<String> where = new ArrayList<>();
+
+    @Option(
+            names = "--patch",
+            paramLabel = "JSON",
+            description = "Applies a JSON Merge Patch to the entity, or to the listed ones, without running a handler.")
+    private @Nullable String patch;
+
+    @Option(
+            names = "--patch-file",
+            paramLabel = "FILE",
+            description = "Applies JSON Lines with key, patch and optionally revision; - is the standard input.")
+    private @Nullable Path patches;
+
+    @Option(names = "--dry-run", description = "Only shows what a patch would change.")
+    private boolean isDryRun;
+
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(names = "--failed-timers", description = "Lists the timers of TYPE that fail.")
     private boolean listsTimers;
@@ -74,6 +103,7 @@ public final class EntityCommand implements Callable<Integer> {
                     "Use one of: quorate entity TYPE KEY --delete, TYPE --delete-all, TYPE"
                             + " --failed-timers.");
         }
+        requireFittingOptions(actions);
         if (type == null) {
             listSizes();
             return 0;
@@ -82,8 +112,12 @@ public final class EntityCommand implements Callable<Integer> {
             act(type);
             return 0;
         }
+        if (patch != null || patches != null) {
+            return patch(type);
+        }
         if (key == null) {
-            throw new CommandFailure("Name the entity's key, too: quorate entity TYPE KEY.");
+            listing(type).print(limit == null ? Long.MAX_VALUE : limit);
+            return 0;
         }
         String json =
                 options.first((client, node) ->
@@ -93,8 +127,49 @@ public final class EntityCommand implements Callable<Integer> {
                                         new AdminRequests.EntitySelection(type, key, limit)))
                         .json();
         options.useJson();
-        options.print(EXACT.readTree(json), "");
+        options.print(ExactJson.parse(json), "");
         return 0;
+    }
+
+    /// An option that was ignored would change or list other entities than the operator has meant.
+    private void requireFittingOptions(int actions) {
+        boolean filters = prefix != null || !where.isEmpty();
+        boolean isPatch = patch != null || patches != null;
+        if (((filters || isPatch) && (type == null || actions > 0))
+                || (filters && key != null)
+                || (patches != null && (patch != null || filters || key != null))
+                || (isPatch ? limit != null : isDryRun)) {
+            throw new CommandFailure(
+                    "These options do not go together. Select entities of a TYPE by a KEY, by"
+                            + " --prefix and --where, or with --patch-file. A patch takes --dry-run, and no --limit.");
+        }
+        if (limit != null && limit < 0) {
+            throw new CommandFailure("The --limit must not be negative.");
+        }
+    }
+
+    private ListedEntities listing(String name) {
+        return new ListedEntities(options, name, Objects.requireNonNullElse(prefix, ""), where);
+    }
+
+    private int patch(String name) throws IOException {
+        try (PatchRun run = new PatchRun(options, name, patch)) {
+            if (patches != null) {
+                try (InputStream in = patches.toString().equals("-") ? System.in : Files.newInputStream(patches)) {
+                    run.addLines(in);
+                }
+            } else if (key != null) {
+                run.add(new AdminRequests.EntityPatch(key, null, null));
+            } else {
+                listing(name)
+                        .forEachPage(page -> {
+                            page.entities()
+                                    .forEach(one -> run.add(new AdminRequests.EntityPatch(one.key(), one.revision(), null)));
+                            return true;
+                        });
+            }
+            return run.finish(!isDryRun, confirmation);
+        }
     }
 
     private void act(String name) {

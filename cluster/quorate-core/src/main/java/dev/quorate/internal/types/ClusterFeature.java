@@ -28,7 +28,10 @@ public enum ClusterFeature {
     /// gathers that divide their views.
     SMALL_QUERIES(ClusterVersion.V8),
     /// Writes that wait for the appliers of the catalog.
-    CATALOG_WRITES(ClusterVersion.V8);
+    CATALOG_WRITES(ClusterVersion.V8),
+
+    /// Listings and patches of entities by an operator.
+    ENTITY_REPAIRS(ClusterVersion.V8);
 
     private final int since;
 

@@ -47,6 +47,9 @@ public final class JsonSchemas {
     private static final int PARTS_MAX = 5_000;
     private static final int TEXT_LENGTH_MAX = 60;
     private static final String OWN_FORMAT = "a format of the application";
+    private static final String ENCLOSING = "the type that encloses it at distance ";
+    private static final String SEVERAL = "one of several classes, named in \"";
+    private static final String UNWRAPPED = ", unwrapped";
 
     /// The text of a fact is stored.
     private static final ObjectMapper FACTS = JsonMapper.builderWithJackson2Defaults().build();
@@ -96,7 +99,7 @@ public final class JsonSchemas {
     private Schema visit(JavaType type) {
         int earlier = path.indexOf(type);
         if (earlier >= 0) {
-            return Schema.of("the type that encloses it at distance " + (path.size() - earlier));
+            return Schema.of(ENCLOSING + (path.size() - earlier));
         }
         if (path.size() == DEPTH_MAX || ++visited > PARTS_MAX) {
             return Schema.of(Schema.UNKNOWN);
@@ -134,8 +137,7 @@ public final class JsonSchemas {
         if (type.isAbstract()) {
             JsonTypeInfo tag = bean.getClassAnnotations().get(JsonTypeInfo.class);
             String property = tag == null ? MappingRules.TYPE_PROPERTY : tag.property();
-            return Schema.of(
-                    "one of several classes, named in \"" + property + "\"",
+            return Schema.of(SEVERAL + property + "\"",
                     alternatives(type, bean));
         }
         AnnotatedMember delegate = bean.findJsonValueAccessor();
@@ -269,10 +271,28 @@ public final class JsonSchemas {
 
     private static String formatOf(Annotated field) {
         JsonFormat format = field.getAnnotation(JsonFormat.class);
-        return (field.hasAnnotation(JsonUnwrapped.class) ? ", unwrapped" : "")
+        return (field.hasAnnotation(JsonUnwrapped.class) ? UNWRAPPED : "")
                 + (format == null
                         ? ""
                         : " written as " + (format.shape() + " " + format.pattern()).strip());
+    }
+
+    /// Whether a value may have fields that its schema does not list.
+    static boolean isOpaque(Schema schema) {
+        return Stream.of(Schema.UNKNOWN, OWN_FORMAT, ENCLOSING, SEVERAL, "Object")
+                .anyMatch(schema.kind()::startsWith);
+    }
+
+    static boolean isUnwrapped(Schema field) {
+        return field.kind().contains(UNWRAPPED);
+    }
+
+    /// The field that names the class of a value; empty if it has only one.
+    static Optional<String> tagOf(Schema schema) {
+        String kind = schema.kind();
+        return kind.startsWith(SEVERAL) && !schema.parts().isEmpty()
+                ? Optional.of(kind.substring(SEVERAL.length(), kind.indexOf('"', SEVERAL.length())))
+                : Optional.empty();
     }
 
     /// The declared class of a codec's values; null unless it is one of JSON.

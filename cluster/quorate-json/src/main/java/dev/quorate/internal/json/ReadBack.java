@@ -38,6 +38,22 @@ public final class ReadBack {
     /// @param pointer to that object, in the new encoding
     record Unknown(String pointer, String name, JsonNode value, boolean isRetired) {}
 
+    /// A value does not encode to all that was stored.
+    public static final class Altered extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
+
+        /// Of the first difference.
+        public final String path;
+
+        private Altered(String path) {
+            super(
+                    ("its classes would change what is stored at %s. Keep that code as it was, or"
+                                    + " add allowChange(\"%1$s\") if the change is meant")
+                            .formatted(path));
+            this.path = path;
+        }
+    }
+
     /// A decoded value.
     public static final class Result {
         private final @Nullable Object value;
@@ -120,10 +136,7 @@ public final class ReadBack {
                 new ReadBack(json, WrittenJson.of(json.writer(), value), allowed, keepsUnknown);
         String changed = check.compare(path, "", tree, check.again.tree());
         if (changed != null && !isInFormerMapping(json, value, tree, path, allowed)) {
-            throw new IllegalArgumentException(
-                    ("its classes would change what is stored at %s. Keep that code as it was, or"
-                                    + " add allowChange(\"%1$s\") if the change is meant")
-                            .formatted(changed));
+            throw new Altered(changed);
         }
         return new Result(value, check.again, check.unknown);
     }

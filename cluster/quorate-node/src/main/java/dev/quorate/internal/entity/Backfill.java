@@ -1,5 +1,6 @@
 package dev.quorate.internal.entity;
 
+import dev.quorate.internal.entity.wire.ExactJson;
 import dev.quorate.entity.EntityHandle;
 import dev.quorate.types.Bytes;
 import java.util.Arrays;
@@ -25,36 +26,21 @@ public sealed interface Backfill {
     /// @param collection empty for the value
     record OfJson(String name, String collection, UnaryOperator<JsonNode> repair)
             implements Backfill {
-        private static final JsonMapper EXACT =
-                JsonMapper.builderWithJackson2Defaults()
-                        .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-                        .build();
+        
 
         /// The repaired JSON; the same bytes if nothing changes. It compares texts, because trees
         /// with 1.5 and 1.50 are equal.
         public Bytes apply(Bytes stored) {
-            try (JsonParser in = new ExactDecimals(EXACT.createParser(stored.toUtf8()))) {
-                JsonNode tree = EXACT.readValue(in, JsonNode.class);
-                byte[] before = EXACT.writeValueAsBytes(tree);
-                byte[] after = EXACT.writeValueAsBytes(repair.apply(tree));
-                return Arrays.equals(before, after) ? stored : Bytes.wrap(after);
+            try {
+                JsonNode tree = ExactJson.parse(stored.toUtf8());
+                Bytes before = ExactJson.write(tree);
+                Bytes after = ExactJson.write(repair.apply(tree));
+                return before.equals(after) ? stored : after;
             } catch (JacksonException failure) {
                 throw new IllegalArgumentException("the stored value is no JSON", failure);
             }
         }
 
-        /// Reads fractions as `BigDecimal`, except -0.0, which that class lacks.
-        private static final class ExactDecimals extends JsonParserDelegate {
-            ExactDecimals(JsonParser source) {
-                super(source);
-            }
-
-            @Override
-            public NumberTypeFP getNumberTypeFP() {
-                return getString().equals("-0.0")
-                        ? NumberTypeFP.DOUBLE64
-                        : NumberTypeFP.BIG_DECIMAL;
-            }
-        }
+        
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.internal.kvsim;
 
+import dev.quorate.internal.kvsim.entities.PatchedTickets;
 import dev.quorate.entities.Entities;
 import dev.quorate.internal.backups.export.ChangeSource;
 import dev.quorate.internal.kvsim.cluster.Disaster;
@@ -57,6 +58,14 @@ public enum EntityScenario implements CountingScenario {
         @Override
         public Map<String, Integer> playCounting(SimCluster cluster) {
             return LayoutChanges.play(cluster);
+        }
+    },
+
+    /// An operator lists and patches entities: see [PatchedTickets].
+    ENTITIES_PATCHES {
+        @Override
+        public Map<String, Integer> playCounting(SimCluster cluster) {
+            return PatchedTickets.play(cluster);
         }
     },
 

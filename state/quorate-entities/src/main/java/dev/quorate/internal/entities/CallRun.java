@@ -61,6 +61,11 @@ record CallRun(Handlers handlers, TimerNotes notes, Draft draft, long micros) {
                 () -> "the backfill " + request.backfill(), () -> writes().fill(request, micros));
     }
 
+    /// Applies an operator's patch.
+    Ending patch(EntityRequest.Patch request) {
+        return run(() -> "a patch", () -> writes().patch(request, micros));
+    }
+
     /// Runs the body of a transaction.
     Ending transact(Function<EntityHost.Copy, @Nullable Bytes> body) {
         Bytes result = new GroupCopy(handlers, notes, draft).run(body);

@@ -365,7 +365,7 @@ final class EntityEvaluator implements EffectEvaluator {
 
     private static boolean runsHandler(EntityRequest request) {
         return request instanceof EntityRequest.Call
-                || request instanceof EntityRequest.Fill
+                || request instanceof EntityRequest.Fill || request instanceof EntityRequest.Patch
                 || (request instanceof EntityRequest.Outbox outbox && outbox.runsHandler());
     }
 
@@ -375,6 +375,9 @@ final class EntityEvaluator implements EffectEvaluator {
         }
         if (request instanceof EntityRequest.Fill fill) {
             return "the backfill " + fill.backfill() + " of entity " + fill.type();
+        }
+        if (request instanceof EntityRequest.Patch) {
+            return "a patch of entity " + request.type();
         }
         return runsHandler(request)
                 ? "the end of a task of entity " + request.type()
@@ -454,6 +457,9 @@ final class EntityEvaluator implements EffectEvaluator {
         }
         if (message.request() instanceof EntityRequest.Fill fill) {
             return run.fill(fill);
+        }
+        if (message.request() instanceof EntityRequest.Patch patch) {
+            return run.patch(patch);
         }
         if (message.request() instanceof EntityRequest.Outbox change) {
             return run.change(change);

@@ -1,5 +1,8 @@
 package dev.quorate.internal.entities;
 
+import dev.quorate.internal.entity.wire.EntityResult;
+import dev.quorate.internal.rows.keyspace.EntityName;
+import dev.quorate.internal.rows.keyspace.EntityHead;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.internal.effect.EffectCommands;
@@ -47,7 +50,7 @@ final class EntityProgram implements RowProgram {
         EntityRequest request = EntityRequest.decode(command.command());
         if (request instanceof EntityRequest.Delete
                 || request instanceof EntityRequest.Outbox
-                || request instanceof EntityRequest.Fill
+                || request instanceof EntityRequest.Fill || request instanceof EntityRequest.Patch
                 || request instanceof EntityRequest.Transact) {
             return EffectCommands.STALE;
         }
@@ -73,6 +76,7 @@ final class EntityProgram implements RowProgram {
                     Handlers.unlessUnsupported(
                                     () -> EntityJson.of(entity.get(), show.elementsMax()))
                             .encode();
+            case EntityRequest.Patch patch -> Handlers.unlessUnsupported(() -> dryRun(patch)).encode();
             case EntityRequest.Follow follow ->
                     keys.changes()
                             .ofEntities()
@@ -85,6 +89,12 @@ final class EntityProgram implements RowProgram {
                     EntityRequest.Transact _ ->
                     throw new IllegalArgumentException("a change is no query");
         };
+    }
+
+    private EntityResult dryRun(EntityRequest.Patch patch) {
+        Bytes row = keys.rows().entity(EntityName.of(patch.type(), patch.key()));
+        EntityHead head = EntityHead.decode(keys.entities().source().get(row));
+        return new EntityResult.Value(MergePatch.of(handlers, patch, head).result().encode());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.quorate.internal.entities;
 
+import dev.quorate.internal.entity.wire.EntityPage;
 import dev.quorate.entity.EntitySize;
 import dev.quorate.internal.entity.wire.OutboxItem;
 import dev.quorate.internal.rows.keyspace.EntityName;
@@ -65,6 +66,16 @@ final class EntityQueries {
     /// and cause in UTF-8.
     static final ScanOperation<FrozenEntities, String, Map.Entry<String, Bytes>> UNREADABLE =
             new Scan<>("quorate.entities.unreadable", Formats.TEXT, FrozenEntities::unreadable);
+
+    /// See [EntityHost#pages].
+    static final GatherOperation<FrozenEntities, EntityPage.Selection, EntityPage> PAGES =
+            GatherOperation.of(
+                    "quorate.entities.pages",
+                    FrozenEntities.class,
+                    EntityPage.Selection.CODEC,
+                    EntityPage.CODEC,
+                    FrozenEntities::page,
+                    (which, left, right) -> left.and(right, which.limit()));
 
     /// The oldest failing items of each group, encoded; the request is ignored.
     static final GatherOperation<FrozenEntities, Long, List<Bytes>> OLDEST_FAILURES =

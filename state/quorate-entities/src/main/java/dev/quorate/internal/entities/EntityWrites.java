@@ -1,5 +1,6 @@
 package dev.quorate.internal.entities;
 
+import dev.quorate.internal.entity.wire.PatchResult;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.entity.EntityException;
@@ -183,6 +184,22 @@ final class EntityWrites {
                         handle -> handlers.fill(backfill, handle, place),
                         _ -> EventContent.fired(name.type(), micros),
                         micros);
+    }
+
+    /// Applies an operator's patch. Watches see it like a timer.
+    EntityResult patch(EntityRequest.Patch request, long micros) {
+        EntityName name = EntityName.of(request.type(), request.key());
+        MergePatch patch = MergePatch.of(handlers, request, store.head(name));
+        if (patch.result().status() != PatchResult.Status.PATCHED) {
+            return new EntityResult.Value(patch.result().encode());
+        }
+        String what = "a patch of entity " + name.type();
+        EntityResult stored =
+                handle(name, what, entity -> ((WriteHandle) entity).setJson(patch.next()), micros);
+        // the session keeps the reply, so it has none of the values
+        return stored instanceof EntityResult.Value
+                ? new EntityResult.Value(new PatchResult(PatchResult.Status.PATCHED, "", List.of()).encode())
+                : stored;
     }
 
     /// @param version of the type, for which the sender has waited

@@ -1,5 +1,6 @@
 package dev.quorate.internal.entities;
 
+import dev.quorate.internal.entity.wire.EntityPage;
 import dev.quorate.api.MaskedReader;
 import dev.quorate.internal.entity.wire.EntityRequest;
 import dev.quorate.internal.entity.wire.EntityRequest.Call;
@@ -95,6 +96,10 @@ public class FrozenEntities implements MaskedReader, AutoCloseable {
         Call call = callIn(query);
         ScanCalls calls = new ScanCalls(handlers, detached, call, frozen, micros);
         return new Results(call.type(), heads -> calls.ask(heads, budget), mask, budget);
+    }
+
+    EntityPage page(VShardSet mask, EntityPage.Selection which, Budget budget) {
+        return new PageReader(frozen, handlers.type(which.type()), which, budget).read(mask);
     }
 
     /// Gives what is listed for a head.

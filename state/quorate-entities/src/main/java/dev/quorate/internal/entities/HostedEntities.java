@@ -1,5 +1,6 @@
 package dev.quorate.internal.entities;
 
+import dev.quorate.internal.entity.wire.EntityPage;
 import dev.quorate.api.ReserveUser;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.entity.EntitySize;
@@ -275,6 +276,11 @@ public final class HostedEntities implements EntityHost, QueryProvider {
         return EntityQueries.KEPT_RESULTS;
     }
 
+    @Override
+    public GatherOperation<?, EntityPage.Selection, EntityPage> pages() {
+        return EntityQueries.PAGES;
+    }
+
     private synchronized RowStorage storage() {
         if (isClosed) {
             throw new IllegalStateException("the node of these entities has stopped");
@@ -335,8 +341,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
         return switch (request) {
             case EntityRequest.Delete _,
                     EntityRequest.Transact _,
-                    EntityRequest.Outbox _,
-                    EntityRequest.Fill _ ->
+                    EntityRequest.Outbox _, EntityRequest.Patch _, EntityRequest.Fill _ ->
                     true;
             case EntityRequest.Call call ->
                     node.reportingTo(() -> UserCode.UNREPORTED).of(call).isWrite();
@@ -358,6 +363,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
                                 EntityQueries.EACH,
                                 EntityQueries.SIZES,
                                 EntityQueries.KEYS,
+EntityQueries.PAGES,
                                 EntityQueries.FAILED_TIMERS,
                                 EntityQueries.KEPT_RESULTS,
                                 EntityQueries.OUTBOX,

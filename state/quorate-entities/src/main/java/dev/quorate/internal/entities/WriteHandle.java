@@ -145,12 +145,20 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
 
     private Optional<Object> repaired(Backfill.OfJson backfill, Bytes key, Bytes stored) {
         Bytes next = backfill.apply(stored);
-        if (next.equals(stored)) {
-            return Optional.empty();
-        }
-        Object decoded = guard.load(() -> this.<Object>decode(backfill.collection(), key, next));
-        lastRead = stored; // what the backfill has removed does not return
-        return Optional.of(decoded);
+        return next.equals(stored)
+                ? Optional.empty()
+                : Optional.of(decodeInPlaceOf(stored, new Row(backfill.collection(), key), next));
+    }
+
+    /// Replaces the value by the one that some JSON decodes to.
+    void setJson(Bytes next) {
+        var _ = set(decodeInPlaceOf(value, new Row("", Bytes.EMPTY), next));
+    }
+
+    private Object decodeInPlaceOf(@Nullable Bytes stored, Row row, Bytes next) {
+        Object decoded = guard.load(() -> this.<Object>decode(row.collection(), row.key(), next));
+        lastRead = stored; // what was removed from the JSON does not return
+        return decoded;
     }
 
     @Override

@@ -75,6 +75,11 @@ public final class EventRecorder implements AutoCloseable {
         return log.latest(count);
     }
 
+    /// Records that a user patches entities.
+    public void patching(String user, String type) {
+        add(now -> rules.ofPatch(now, user, type));
+    }
+
     private void repeat(String name, Duration pause, Runnable step) {
         Thread.ofVirtual()
                 .name("quorate-events-" + name)

@@ -29,6 +29,9 @@ final class EventRules {
     /// The sentences of the problems that have begun and not ended, by the subject of their events.
     private final Map<String, String> open = new LinkedHashMap<>();
 
+    /// When the latest events of patches were recorded, by their sentences.
+    private final Map<String, Instant> patches = new HashMap<>();
+
     private @Nullable Map<NodeId, String> members;
     private final boolean lacksStop;
 
@@ -193,6 +196,16 @@ final class EventRules {
             }
         }
         return events;
+    }
+
+    /// A patch in bulk has many requests, so there is at most one event a minute for each user and
+    /// type.
+    List<ClusterEvent> ofPatch(Instant now, String user, String type) {
+        patches.values().removeIf(time -> time.plusSeconds(60).isBefore(now));
+        String sentence = "The user %s patched entities of type %s.".formatted(user, type);
+        return patches.putIfAbsent(sentence, now) == null
+                ? List.of(event(now, "entities-patched", type + " by " + user, sentence))
+                : List.of();
     }
 
     /// Whether a problem has begun and not ended.

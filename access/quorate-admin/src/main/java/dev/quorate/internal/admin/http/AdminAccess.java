@@ -169,12 +169,12 @@ public final class AdminAccess {
             response.problem(
                     HttpResponseStatus.FORBIDDEN, "A page of another site has sent this request.");
         } else {
-            rules.handle(request, response);
+            rules.handle(request.sentBy(user == null ? "local user" : user.name()), response);
         }
         String what =
                 hostAddress(peer.remote()) + ": " + request.method() + " " + shownPath(request);
         if (user != null || isAllowed) {
-            String body = isGet(request) ? "" : request.body();
+            String body = isGet(request) || traits.contains(Trait.HAS_DATA) ? "" : request.body();
             audit.known(
                     user == null ? "local user" : user.name(),
                     what,

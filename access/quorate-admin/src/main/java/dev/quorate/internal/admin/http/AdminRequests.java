@@ -104,6 +104,26 @@ public final class AdminRequests {
             @Doc(value = "its key", required = true) @Nullable String key,
             @Doc("elements of each collection; 100 by default") @Nullable Integer limit) {}
 
+    /// Body of [AdminApi#ENTITIES_LIST].
+    public record EntityListing(
+            @Doc(value = "name of the type", required = true) @Nullable String type,
+            @Doc("only keys that begin with this") @Nullable String prefix,
+            @Doc("conditions such as FIELD=VALUE or FIELD!=VALUE") @Nullable List<String> where,
+            @Doc("the \"last\" of the previous page") @Nullable String after) {}
+
+    /// Body of [AdminApi#ENTITIES_PATCH].
+    public record EntityPatches(
+            @Doc(value = "name of the type", required = true) @Nullable String type,
+            @Doc("only reports the differences") @Nullable Boolean dryRun,
+            @Doc("the JSON Merge Patch of the entities that have none, as text") @Nullable String patch,
+            @Doc(value = "the entities", required = true) @Nullable List<EntityPatch> entities) {}
+
+    /// One entity of [EntityPatches].
+    public record EntityPatch(
+            @Doc(value = "its key", required = true) @Nullable String key,
+            @Doc("that it must still have") @Nullable String revision,
+            @Doc("its JSON Merge Patch, as text") @Nullable String patch) {}
+
     /// Body of [AdminApi#QUERY_CANCEL].
     public record QuerySelection(
             @Doc(value = "id of the query", required = true) @Nullable String id) {}

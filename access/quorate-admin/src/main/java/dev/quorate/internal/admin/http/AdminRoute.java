@@ -39,7 +39,10 @@ public record AdminRoute<Q, R>(
         /// Does not parse the body.
         IGNORES_BODY,
         /// May change users or admit nodes, so no node executes it for an observer.
-        GIVES_ACCESS
+        GIVES_ACCESS,
+
+        /// The body has users' data: it may contain any text, and the audit log omits it.
+        HAS_DATA
     }
 
     /// A parameter, in the terms of OpenAPI.
@@ -133,7 +136,12 @@ public record AdminRoute<Q, R>(
     private HttpRules.RouteHandler changing(Action<Q, R> action) {
         return new ChangeHandler((http, body) -> {
             boolean isEmpty = has(Trait.IGNORES_BODY) || (body.isBlank() && !has(Trait.NEEDS_BODY));
-            return action.apply(http, ReportJson.readRequest(isEmpty ? "{}" : body, request));
+            String json = isEmpty ? "{}" : body;
+            return action.apply(
+                    http,
+                    has(Trait.HAS_DATA)
+                            ? ReportJson.readData(json, request)
+                            : ReportJson.readRequest(json, request));
         });
     }
 }

@@ -60,19 +60,23 @@ public final class ReportJson {
     /// Reads the body of a request. A misspelt or missing field must not mean its default, and no
     /// text may have control characters, because texts reach logs, settings and terminals.
     static <T> T readRequest(String json, Class<T> type) throws IOException {
-        T body =
-                read(
-                        RequestMapper.EXACT
-                                .readerFor(type)
-                                .withFeatures(
-                                        DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
-                                        DeserializationFeature.FAIL_ON_TRAILING_TOKENS,
-                                        DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-                                .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION),
-                        json,
-                        type);
+        T body = readData(json, type);
         requirePlain(MAPPER.readTree(json));
         return body;
+    }
+
+    /// Like [#readRequest], for a body whose texts reach no log.
+    static <T> T readData(String json, Class<T> type) throws IOException {
+        return read(
+                RequestMapper.EXACT
+                        .readerFor(type)
+                        .withFeatures(
+                                DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+                                DeserializationFeature.FAIL_ON_TRAILING_TOKENS,
+                                DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                        .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION),
+                json,
+                type);
     }
 
     private static void requirePlain(JsonNode value) throws IOException {

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 /// @param path decoded
 /// @param parameters of the query, decoded
 /// @param variables of the route's path
+/// @param user who has sent it, as far as this node has checked that
 record ServerRequest(
         String method,
         String path,
@@ -20,9 +21,8 @@ record ServerRequest(
         String rawQuery,
         Map<String, List<String>> parameters,
         Map<String, String> variables,
-        HttpHeaders headers,
-        String body) {
-    /// A path with these characters could be parsed differently after it is forwarded, and so reach
+        HttpHeaders headers, String body, String user) {
+/// A path with these characters could be parsed differently after it is forwarded, and so reach
     /// another route than the one whose role was checked.
     private static final Pattern AMBIGUOUS = Pattern.compile("[%?#;\\p{Cc}]");
 
@@ -40,14 +40,16 @@ record ServerRequest(
                 uri.rawPath().replaceAll("/+", "/"),
                 uri.rawQuery(),
                 uri.parameters(),
-                Map.of(),
-                headers,
-                body);
+                Map.of(), headers, body, "a user of another node");
     }
 
     ServerRequest withVariables(Map<String, String> values) {
         return new ServerRequest(
-                method, path, rawPath, rawQuery, parameters, values, headers, body);
+                method, path, rawPath, rawQuery, parameters, values, headers, body, user);
+    }
+
+    ServerRequest sentBy(String name) {
+        return new ServerRequest(method, path, rawPath, rawQuery, parameters, variables, headers, body, name);
     }
 
     String variable(String name) {

@@ -117,6 +117,12 @@ public sealed interface EntityRequest {
     /// Runs a backfill on the entity, if that exists. The reply is empty.
     record Fill(String type, String key, String backfill) implements EntityRequest {}
 
+    /// An operator applies a JSON Merge Patch to the value; as a query, it is a dry run. The reply
+    /// is a [PatchResult].
+    ///
+    /// @param revision that the value must have; empty for any
+    record Patch(String type, String key, String revision, String patch) implements EntityRequest {}
+
     /// Asks the leader to run a transaction in the key's group. It is in no log, and does not leave
     /// the node, which has the body.
     ///
@@ -202,7 +208,8 @@ public sealed interface EntityRequest {
                 }
             }
             case Fill fill -> out.u8(8).text(fill.backfill());
-            case Transact transact -> out.u8(6).i64(transact.number());
+            case Patch patch -> out.u8(9).text(patch.revision()).text(patch.patch());
+case Transact transact -> out.u8(6).i64(transact.number());
             case Outbox outbox ->
                     out.u8(5)
                             .text(outbox.id())
@@ -244,11 +251,11 @@ public sealed interface EntityRequest {
         }
         String key = in.text();
         String type = in.text();
-        int kind = in.below(CALLER + 2);
+        int kind = in.below(CALLER + 3);
         if (kind == CALLER) {
             in.i64();
             in.i32();
-            kind = in.below(CALLER + 2);
+            kind = in.below(CALLER + 3);
         }
         EntityRequest request =
                 switch (kind) {
@@ -267,6 +274,7 @@ public sealed interface EntityRequest {
                     case 6 -> new Transact(key, in.i64());
                     case CALLER -> throw new MalformedBytes("a request has two callers");
                     case 8 -> new Fill(type, key, in.text());
+case 9 -> new Patch(type, key, in.text(), in.text());
                     default ->
                             new Outbox(
                                     type,

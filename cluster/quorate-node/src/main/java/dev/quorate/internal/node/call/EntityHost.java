@@ -1,5 +1,6 @@
 package dev.quorate.internal.node.call;
 
+import dev.quorate.internal.entity.wire.EntityPage;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.entity.EntitySize;
@@ -130,6 +131,9 @@ public interface EntityHost extends StateMachineFactory, AutoCloseable {
     /// Lists the results that a type keeps: the key of the entity, and the idempotency key in
     /// UTF-8.
     ScanOperation<?, String, Map.Entry<String, Bytes>> keptResults();
+
+    /// Lists the stored values of a hosted type.
+    GatherOperation<?, EntityPage.Selection, EntityPage> pages();
 
     /// The query with which a transaction first reads an entity.
     SlotBytes fetching(String type, String key);

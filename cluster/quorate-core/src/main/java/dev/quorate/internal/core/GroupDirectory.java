@@ -19,6 +19,9 @@ interface GroupDirectory {
     /// received the cluster's founding from group 0 yet.
     boolean mayExist(GroupId group);
 
+    /// The last entry of group 0 that this node has applied.
+    long metadataIndex();
+
     /// Whether the group was merged into another one.
     boolean wasRemoved(GroupId group);
 

@@ -48,6 +48,7 @@ final class GroupReplica {
     private final GroupWrites writes = new GroupWrites();
     private final GroupReads reads;
     private final ReadQuestions questions = new ReadQuestions();
+    private final CatalogWait catalogWait = new CatalogWait();
     private final GroupChanges changes = new GroupChanges();
     private final LaneWork lane;
     private final Effects effects = this::execute;
@@ -297,6 +298,13 @@ final class GroupReplica {
         request.proposed(LogPosition.ZERO);
         changes.transfer(request, target == null ? null : target.node());
         step(new RaftInput.Transfer(target == null ? null : target.replica()));
+    }
+
+    /// This leader holds a write back for the appliers of its node.
+    void awaitCatalog(long index) {
+        if (catalogWait.handsOver(index, turn.catalogIndex(), turn.now().nanos())) {
+            step(new RaftInput.Transfer(/* target= */ null));
+        }
     }
 
     void read(Request request) {

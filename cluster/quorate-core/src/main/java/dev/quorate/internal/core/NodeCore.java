@@ -602,6 +602,11 @@ public final class NodeCore {
         }
 
         @Override
+        public long metadataIndex() {
+            return view().index();
+        }
+
+        @Override
         public boolean mayExist(GroupId group) {
             // another node may have applied the creation of new groups already
             long next = view().routing().nextGroup().value();

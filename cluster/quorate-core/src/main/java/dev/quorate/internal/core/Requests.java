@@ -231,6 +231,10 @@ final class Requests {
                 || request.catalogIndex() > turn.catalogIndex()
                 || request.awaitsMachine(group)) {
             request.parked(turn.now().nanos());
+            if (request.catalogIndex() > turn.catalogIndex()
+                    && request.catalogIndex() <= directory.metadataIndex()) {
+                group.awaitCatalog(request.catalogIndex());
+            }
         } else {
             String shortage =
                     turn.admission()

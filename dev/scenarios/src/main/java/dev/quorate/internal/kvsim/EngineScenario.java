@@ -20,7 +20,10 @@ public enum EngineScenario implements CountingScenario {
     /// with a restore.
     ENGINES,
     /// A majority is lost, and `quorate recover` continues with survivors that lag.
-    ENGINES_RECOVER;
+    ENGINES_RECOVER,
+
+    /// The applier of one node takes no changes, and other nodes lead instead.
+    ENGINES_STUCK;
 
     private static final int SECONDS = 3;
 
@@ -39,6 +42,10 @@ public enum EngineScenario implements CountingScenario {
                     switch (this) {
                         case ENGINES -> archive(clients);
                         case ENGINES_RECOVER -> recover(clients);
+                        case ENGINES_STUCK -> {
+                            clients.writeBesideStuckApplier();
+                            var _ = clients.settle();
+                        }
                     }
                 });
     }

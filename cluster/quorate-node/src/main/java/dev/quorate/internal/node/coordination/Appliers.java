@@ -213,7 +213,7 @@ public final class Appliers {
             applier = registration.applier();
             cursor = new ApplierCursor(registration.after());
             source = registration.source();
-            name = "the %s applier %s".formatted(kind(), applier.getClass().getName());
+            name = "the %s applier %s".formatted(kind(), CatalogFeed.classOf(applier).getName());
             loop = new CallbackLoop(NodeBoundary.of(zero), name);
         }
 

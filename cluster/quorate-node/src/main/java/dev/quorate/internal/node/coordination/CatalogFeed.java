@@ -70,10 +70,22 @@ public final class CatalogFeed {
 
     /// The applier that decodes entries for a listener.
     public static MetadataApplier applierOf(Catalog.Listener listener) {
-        return entries -> {
+        return new Decoder(listener);
+    }
+
+    /// The class that the application has written, for reports.
+    public static Class<?> classOf(MetadataApplier applier) {
+        return applier instanceof Decoder(Catalog.Listener listener)
+                ? listener.getClass()
+                : applier.getClass();
+    }
+
+    private record Decoder(Catalog.Listener listener) implements MetadataApplier {
+        @Override
+        public long apply(List<CommittedEntry> entries) {
             entries.forEach(entry -> pass(entry, listener));
             return entries.getLast().index();
-        };
+        }
     }
 
     private static void pass(CommittedEntry entry, Catalog.Listener listener) {

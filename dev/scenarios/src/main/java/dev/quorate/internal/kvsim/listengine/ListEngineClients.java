@@ -10,6 +10,7 @@ import dev.quorate.internal.node.coordination.LeasedWrites;
 import dev.quorate.internal.sim.SimCluster;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.node.Session;
+import dev.quorate.node.Shards;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.LogPosition;
@@ -121,6 +122,37 @@ public final class ListEngineClients {
         } else {
             note(number, vshard, process.join(session.submit(vshard, command, limit)));
         }
+    }
+
+    /// Changes the catalog while one node's applier is stuck. Each group must still take a write
+    /// that requires the change.
+    public void writeBesideStuckApplier() {
+        run.stopApplierOf(run.random.pick(run.nodes()));
+        List<Outcome> outcomes = new ArrayList<>();
+        run.spawn(process -> {
+            long version = ++lastNumber;
+            long index =
+                    SimEngines.commit(
+                            process,
+                            new MetadataEntry.CatalogDdl(Bytes.utf8(Long.toString(version))));
+            for (VShardId vshard : StoreDraws.VSHARDS) {
+                long number = ++lastNumber;
+                required.put(number, version);
+                Bytes command = Bytes.wrap(ListEngine.command(number, version, List.of(vshard)));
+                Session session = run.sessionOf(process).requiring(index);
+                outcomes.add(
+                        process.join(session.submit(vshard, command, Shards.DEFAULT_DEADLINE)));
+                note(number, vshard, outcomes.getLast());
+            }
+        });
+        run.cluster.await(
+                "the writes",
+                Duration.ofMinutes(2),
+                () -> outcomes.size() == StoreDraws.VSHARDS.size() ? "" : "they wait");
+        if (!outcomes.stream().allMatch(Outcome.Applied.class::isInstance)) {
+            throw run.cluster.unsafe("one stuck applier stops writes: " + outcomes);
+        }
+        run.stopApplierOf(null);
     }
 
     private void note(long number, VShardId vshard, Outcome outcome) {

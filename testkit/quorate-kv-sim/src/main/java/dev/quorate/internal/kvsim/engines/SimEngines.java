@@ -47,6 +47,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// An application's engines on a simulated cluster. Each start of a node has a new listener of the
 /// catalog, which lags.
@@ -69,6 +70,10 @@ public final class SimEngines extends SimProgram {
     private final Map<NodeId, Running> running = new TreeMap<>();
     private final List<VShardId> used = new ArrayList<>();
     private final Path root;
+
+    /// The node whose applier takes no changes; null for none.
+    private @Nullable NodeId stuck;
+
     private int directories;
     private int clients;
 
@@ -106,6 +111,9 @@ public final class SimEngines extends SimProgram {
 
         private void deliver() {
             isPlanned = false;
+            if (process.id.equals(stuck)) {
+                return;
+            }
             if (CatalogFeed.after(position, view) instanceof Delivery.Entries(var entries)) {
                 position =
                         CatalogFeed.applierOf(program.listener())
@@ -129,6 +137,12 @@ public final class SimEngines extends SimProgram {
             own.view = applied.state().view();
             own.plan();
         }
+    }
+
+    /// Stops the applier of one node, or with null lets it continue.
+    public void stopApplierOf(@Nullable NodeId node) {
+        stuck = node;
+        running.values().forEach(Running::plan);
     }
 
     RowEngines enginesOf(NodeId node) {

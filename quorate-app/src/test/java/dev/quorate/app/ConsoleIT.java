@@ -93,6 +93,49 @@ class ConsoleIT {
         }
     }
 
+    /// The cluster has more groups than the subject of a problem names.
+    @Test
+    void anOutageIsShownWhereverThePageIsScrolled() throws Exception {
+        assumeTrue(Browser.isInstalled(), "Chromium is not installed");
+        try (DevProcess dev = Clusters.start(directory.resolve("cluster"), "--groups", "12");
+                Browser started = Browser.start(directory.resolve("profile"));
+                AdminClient client = new AdminClient()) {
+            browser = started;
+            List<ReadyFile.Node> nodes = dev.ready().nodes();
+            client.call(endpoint(nodes.getFirst()), AdminApi.NODE_DRAIN.at(3));
+            browser.show(WIDE, 900, "light");
+            browser.open(nodes.getFirst().admin() + "/");
+            awaitText("#nodes", "up, drained");
+            awaitText("#groups h2", "Groups: 13");
+            browser.run("document.querySelector('#events td a').focus()");
+            String focused = browser.run("return document.activeElement.hash").asString();
+
+            Clusters.kill(nodes.get(2).pid());
+            awaitText("#events", "only 2 of 3 replicas run");
+            assertThat(browser.run("return document.activeElement.hash ?? ''").asString())
+                    .isIn(focused, "");
+            visit("groups/1", "#problems", "only 2 of 3 replicas run");
+            visit("groups/12", "h2.page", "Group 12");
+            assertThat(text("#problems")).contains("only 2 of 3 replicas run");
+
+            Clusters.kill(nodes.get(1).pid());
+            awaitText("#problems", "quorate recover");
+            awaitText("#failure", "Unconfirmed");
+            visit("activity", "#waiters", "Not known");
+            assertThat(text("#commits")).contains("Not known");
+            visit("", "#events", "problem changed");
+            assertThat(text("#events")).doesNotContain("Ended: In g0");
+            browser.run("document.querySelector('[data-target=groups]').click()");
+
+            Clusters.kill(nodes.getFirst().pid());
+            awaitText("#failure", "s old. The node does not answer. Try the console of n2, n3.");
+            assertThat(browser.run("return scrollY").asInt()).isPositive();
+            assertThat(browser.run("return failure.getBoundingClientRect().top").asInt()).isZero();
+            assertThat(count("main.stale")).isOne();
+            browser.screenshot(IMAGES.resolve("outage.png"));
+        }
+    }
+
     record Add() implements Write<Long> {}
 
     @Test
@@ -156,7 +199,8 @@ class ConsoleIT {
         assertThat(count("#groups tbody tr")).isEqualTo(5);
         await().atMost(Clusters.READY)
                 .untilAsserted(() -> {
-                    assertThat(text("#figures")).containsPattern("Data, one copy[0-9]");
+                    assertThat(text("#figures"))
+                            .containsPattern("Data, one copy, up to 1 min old[0-9]");
                     assertThat(text("#nodes tbody tr"))
                             .as("disk, CPU, memory, uptime, version")
                             .containsPattern(
@@ -184,6 +228,8 @@ class ConsoleIT {
         assertThat(text("#links")).contains("n1up", "n3up");
         verifyLayout("node");
         visit("nodes/9", "main", "no such node");
+        visit("groups/abc", "main", "no such group");
+        assertThat(text("main")).doesNotContain("NaN");
     }
 
     /// A transaction is too short to be seen reliably, so the page also gets a document with one.
@@ -308,6 +354,7 @@ class ConsoleIT {
         visit("locks", "#timed", "No timed lock is held");
         var claim =
                 new LocksService.ListedClaim("lock", MARKUP, "holds", 7, "shop#17", MARKUP, 9_000);
+        var lost = new LocksService.ListedClaim("lock", "a   b", "holds", 6, "n2", "", 0);
         var timed = new LocksService.ListedTimedLock(MARKUP, 8, "shop", "h", 9_000);
         browser.run(
                 """
@@ -319,9 +366,11 @@ class ConsoleIT {
                         .formatted(
                                 ReportJson.write(
                                         new LocksService.LocksDocument(
-                                                1, 1, 1, List.of(claim), List.of(timed)))));
+                                                1, 2, 1, List.of(claim, lost), List.of(timed)))));
         awaitText("#claims", MARKUP + "holds7shop#179 s" + MARKUP);
         awaitText("#timed", MARKUP + "8shop");
+        assertThat(browser.run("return claims.innerText").asString())
+                .containsPattern("a   b\\s+expired");
         verifyLayout("locks");
     }
 
@@ -335,6 +384,10 @@ class ConsoleIT {
         }
         visit("slowlog", "#login", "needs the role operator");
         verifyLayout("login");
+        browser.run(
+                "document.querySelector('input').value = '€';"
+                        + " document.querySelector('button').click()");
+        awaitText("#login", "The token is not valid");
         String token = Files.readString(Path.of(ready.nodes().getFirst().dir(), "admin.token"));
         browser.run(
                 "document.querySelector('input').value = '%s'; document.querySelector('button').click()"

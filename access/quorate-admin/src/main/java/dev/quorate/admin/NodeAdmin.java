@@ -1,6 +1,5 @@
 package dev.quorate.admin;
 
-import dev.quorate.internal.admin.http.RepairService;
 import dev.quorate.api.ClusterRole;
 import dev.quorate.changes.ChangeFeed;
 import dev.quorate.changes.FeedFilter;
@@ -36,6 +35,7 @@ import dev.quorate.internal.admin.http.PlacementService;
 import dev.quorate.internal.admin.http.ProblemsDocument;
 import dev.quorate.internal.admin.http.QueriesService;
 import dev.quorate.internal.admin.http.RedisUsersService;
+import dev.quorate.internal.admin.http.RepairService;
 import dev.quorate.internal.admin.http.SecurityService;
 import dev.quorate.internal.admin.http.SlowLogDocument;
 import dev.quorate.internal.admin.http.StandbyService;
@@ -162,7 +162,7 @@ public final class NodeAdmin implements AutoCloseable {
                                 history,
                                 doctor,
                                 new EntitiesService(node),
-new RepairService(node, events::patching),
+                                new RepairService(node, events::patching),
                                 new OutboxService(node),
                                 new LocksService(node),
                                 new RedisUsersService(node),

@@ -1,6 +1,5 @@
 package dev.quorate.app.cli;
 
-import java.util.stream.Stream;
 import dev.quorate.app.cluster.ClusterLocator;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.app.output.DebugBundle;
@@ -31,6 +30,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

@@ -1,18 +1,18 @@
 package dev.quorate.app.cli;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.nio.file.Path;
-import dev.quorate.internal.entity.wire.ExactJson;
-import java.nio.file.Files;
-import java.util.Objects;
-import java.io.InputStream;
 import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.internal.admin.http.AdminApi;
 import dev.quorate.internal.admin.http.AdminRequests;
 import dev.quorate.internal.admin.http.EntitiesService;
+import dev.quorate.internal.entity.wire.ExactJson;
 import dev.quorate.internal.types.PrintableText;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -20,19 +20,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.cfg.JsonNodeFeature;
-import tools.jackson.databind.json.JsonMapper;
 
 /// `quorate entity`: shows, lists and repairs the entities of an application.
 @Command(
         name = "entity",
         description =
-                "Lists the entities of a TYPE, prints one as JSON with its timer and collections, or"
-                        + " patches them; this needs the role admin. Without arguments, lists the sizes"
-                        + " of all types, and the progress of backfills.")
+                "Lists the entities of a TYPE, prints one as JSON with its timer and collections,"
+                    + " or patches them; this needs the role admin. Without arguments, lists the"
+                    + " sizes of all types, and the progress of backfills.")
 public final class EntityCommand implements Callable<Integer> {
-    
 
     @Mixin private AdminOptions options = new AdminOptions();
 
@@ -53,10 +49,15 @@ public final class EntityCommand implements Callable<Integer> {
     @Option(
             names = "--limit",
             paramLabel = "N",
-            description = "Entities to list; all by default. Also elements of each collection, or timers; 100 by default.")
+            description =
+                    "Entities to list; all by default. Also elements of each collection, or timers;"
+                            + " 100 by default.")
     private @Nullable Integer limit;
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys that begin with this.")
+    @Option(
+            names = "--prefix",
+            paramLabel = "TEXT",
+            description = "Only keys that begin with this.")
     private @Nullable String prefix;
 
     @Option(
@@ -68,13 +69,17 @@ public final class EntityCommand implements Callable<Integer> {
     @Option(
             names = "--patch",
             paramLabel = "JSON",
-            description = "Applies a JSON Merge Patch to the entity, or to the listed ones, without running a handler.")
+            description =
+                    "Applies a JSON Merge Patch to the entity, or to the listed ones, without"
+                            + " running a handler.")
     private @Nullable String patch;
 
     @Option(
             names = "--patch-file",
             paramLabel = "FILE",
-            description = "Applies JSON Lines with key, patch and optionally revision; - is the standard input.")
+            description =
+                    "Applies JSON Lines with key, patch and optionally revision; - is the standard"
+                            + " input.")
     private @Nullable Path patches;
 
     @Option(names = "--dry-run", description = "Only shows what a patch would change.")
@@ -141,7 +146,8 @@ public final class EntityCommand implements Callable<Integer> {
                 || (isPatch ? limit != null : isDryRun)) {
             throw new CommandFailure(
                     "These options do not go together. Select entities of a TYPE by a KEY, by"
-                            + " --prefix and --where, or with --patch-file. A patch takes --dry-run, and no --limit.");
+                        + " --prefix and --where, or with --patch-file. A patch takes --dry-run,"
+                        + " and no --limit.");
         }
         if (limit != null && limit < 0) {
             throw new CommandFailure("The --limit must not be negative.");
@@ -155,7 +161,10 @@ public final class EntityCommand implements Callable<Integer> {
     private int patch(String name) throws IOException {
         try (PatchRun run = new PatchRun(options, name, patch)) {
             if (patches != null) {
-                try (InputStream in = patches.toString().equals("-") ? System.in : Files.newInputStream(patches)) {
+                try (InputStream in =
+                        patches.toString().equals("-")
+                                ? System.in
+                                : Files.newInputStream(patches)) {
                     run.addLines(in);
                 }
             } else if (key != null) {
@@ -164,7 +173,10 @@ public final class EntityCommand implements Callable<Integer> {
                 listing(name)
                         .forEachPage(page -> {
                             page.entities()
-                                    .forEach(one -> run.add(new AdminRequests.EntityPatch(one.key(), one.revision(), null)));
+                                    .forEach(one ->
+                                            run.add(
+                                                    new AdminRequests.EntityPatch(
+                                                            one.key(), one.revision(), null)));
                             return true;
                         });
             }

@@ -199,7 +199,13 @@ public final class GroupsCommand implements Callable<Integer> {
                 Long.toString(Math.ceilDiv(load.bytes(), 1 << 10)),
                 "%.1f%%".formatted(load.processorMicros() / 10_000.0),
                 load.p95Micros() == 0 ? "-" : "%.1f ms".formatted(load.p95Micros() / 1_000.0),
-                stored == null ? "-" : "%d MiB".formatted(Math.ceilDiv(stored, 1L << 20)));
+                stored == null ? "-" : sizeOf(stored));
+    }
+
+    private static String sizeOf(long bytes) {
+        return bytes < 10L << 20
+                ? Math.ceilDiv(bytes, 1L << 10) + " KiB"
+                : Math.round(bytes / 1_048_576.0) + " MiB";
     }
 
     private interface Choice {

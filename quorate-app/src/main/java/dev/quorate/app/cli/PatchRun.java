@@ -1,38 +1,39 @@
 package dev.quorate.app.cli;
 
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.cfg.JsonNodeFeature;
-import tools.jackson.databind.SequenceWriter;
-import tools.jackson.databind.MappingIterator;
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.core.TokenStreamLocation;
-import tools.jackson.core.StreamReadFeature;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JacksonException;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
-import static java.nio.file.StandardOpenOption.WRITE;
 import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import dev.quorate.app.cluster.CommandFailure;
+import dev.quorate.internal.admin.http.AdminApi;
+import dev.quorate.internal.admin.http.AdminRequests;
+import dev.quorate.internal.admin.http.AdminRequests.EntityPatch;
+import dev.quorate.internal.admin.http.RepairService;
+import dev.quorate.internal.admin.http.RepairService.PatchedEntity;
+import dev.quorate.internal.admin.http.ReportJson;
+import dev.quorate.internal.types.PrintableText;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.io.InputStream;
-import dev.quorate.internal.admin.http.AdminRequests.EntityPatch;
-import dev.quorate.internal.admin.http.RepairService.PatchedEntity;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
-import dev.quorate.internal.types.PrintableText;
-import dev.quorate.internal.admin.http.AdminRequests;
-import java.util.ArrayList;
-import java.util.Map;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.util.Set;
-import dev.quorate.app.cluster.CommandFailure;
-import dev.quorate.internal.admin.http.ReportJson;
-import dev.quorate.internal.admin.http.RepairService;
-import dev.quorate.internal.admin.http.AdminApi;
+import tools.jackson.databind.MappingIterator;
+import tools.jackson.databind.SequenceWriter;
+import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /// One run of `quorate entity --patch`: a dry run of all patches, and then their application to the
 /// revisions that it has shown. The plan between them is in a temporary file.
@@ -69,13 +70,21 @@ final class PatchRun implements AutoCloseable {
         this.shared = shared;
         progress = new ProgressLines(options.errors());
         // where the system allows it, the file has no name from here on, and so outlasts no kill
-        plan = FileChannel.open(Files.createTempFile("quorate-patch", ".json"), READ, WRITE, DELETE_ON_CLOSE);
+        plan =
+                FileChannel.open(
+                        Files.createTempFile("quorate-patch", ".json"),
+                        READ,
+                        WRITE,
+                        DELETE_ON_CLOSE);
         planned = LINES.writer().writeValues(Channels.newOutputStream(plan));
     }
 
     /// Adds an entity to the dry run.
     void add(EntityPatch entity) {
-        int room = RepairService.REQUEST_BYTES_MAX - OVERHEAD_BYTES - bytesOf(List.of(type, String.valueOf(shared)));
+        int room =
+                RepairService.REQUEST_BYTES_MAX
+                        - OVERHEAD_BYTES
+                        - bytesOf(List.of(type, String.valueOf(shared)));
         int bytes = bytesOf(entity) + ENTRY_OVERHEAD_BYTES;
         // the second pass adds the revision
         if (bytes + (isDryRun ? OVERHEAD_BYTES : 0) > room) {
@@ -83,7 +92,10 @@ final class PatchRun implements AutoCloseable {
                     "The key and patch of %s exceed 15 KiB, and nothing was changed: patch fewer fields at a time."
                             .formatted(entity.key()));
         }
-        if (batchBytes + bytes > room) { send(); progress.show(summary()); }
+        if (batchBytes + bytes > room) {
+            send();
+            progress.show(summary());
+        }
         batch.add(entity);
         batchBytes += bytes;
     }
@@ -103,7 +115,9 @@ final class PatchRun implements AutoCloseable {
             TokenStreamLocation at = malformed.getLocation();
             throw new CommandFailure(
                     "The patches are no JSON Lines%s, and nothing was changed: %s."
-                            .formatted(at == null ? "" : " in line " + at.getLineNr(), malformed.getOriginalMessage()),
+                            .formatted(
+                                    at == null ? "" : " in line " + at.getLineNr(),
+                                    malformed.getOriginalMessage()),
                     malformed);
         }
     }
@@ -127,7 +141,8 @@ final class PatchRun implements AutoCloseable {
     private void send() {
         var request = new AdminRequests.EntityPatches(type, isDryRun, shared, List.copyOf(batch));
         List<PatchedEntity> results =
-                options.first((client, node) -> client.call(node, AdminApi.ENTITIES_PATCH, request)).entities();
+                options.first((client, node) -> client.call(node, AdminApi.ENTITIES_PATCH, request))
+                        .entities();
         for (int i = 0; i < results.size(); i++) {
             PatchedEntity one = results.get(i);
             counts.merge(one.status(), 1L, Long::sum);
@@ -138,7 +153,9 @@ final class PatchRun implements AutoCloseable {
         var _ =
                 options.printLines(
                         results.stream()
-                                .filter(one -> !one.status().equals("unchanged") && (isDryRun || !one.status().equals(PATCHED)))
+                                .filter(one ->
+                                        !one.status().equals("unchanged")
+                                                && (isDryRun || !one.status().equals(PATCHED)))
                                 .map(this::lineOf));
         batch.clear();
         batchBytes = 0;
@@ -181,7 +198,8 @@ final class PatchRun implements AutoCloseable {
         send(); // also without entities, so that the type is checked
         options.errors().println(summary());
         if (count("invalid") + count("failed") > 0) {
-            throw new CommandFailure("Nothing was changed: correct the patch, or leave these entities out.");
+            throw new CommandFailure(
+                    "Nothing was changed: correct the patch, or leave these entities out.");
         }
         if (applies && count(PATCHED) > 0) {
             confirmation.require("Patch %d entities of type %s?".formatted(count(PATCHED), type));
@@ -189,7 +207,8 @@ final class PatchRun implements AutoCloseable {
             counts.remove(PATCHED);
             isDryRun = false;
             try (MappingIterator<EntityPatch> all =
-                    LINES.readerFor(EntityPatch.class).readValues(Channels.newInputStream(plan.position(0)))) {
+                    LINES.readerFor(EntityPatch.class)
+                            .readValues(Channels.newInputStream(plan.position(0)))) {
                 all.forEachRemaining(this::add);
             }
             send();

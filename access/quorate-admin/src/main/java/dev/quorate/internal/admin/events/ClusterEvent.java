@@ -23,6 +23,7 @@ public record ClusterEvent(
     static final String STARTED = "node-started";
     static final String STOPPED = "node-stopped";
     static final String PROBLEM_BEGAN = "problem-began";
+    static final String PROBLEM_CHANGED = "problem-changed";
     static final String PROBLEM_ENDED = "problem-ended";
 
     private static final int TEXT_LENGTH_MAX = 400;

@@ -32,6 +32,9 @@ final class EventRules {
     /// When the latest events of patches were recorded, by their sentences.
     private final Map<String, Instant> patches = new HashMap<>();
 
+    /// The problems of the last list, by the subject of their events.
+    private Map<String, Problem> listed = Map.of();
+
     private @Nullable Map<NodeId, String> members;
     private final boolean lacksStop;
 
@@ -41,7 +44,8 @@ final class EventRules {
         for (ClusterEvent event : earlier) {
             switch (event.kind()) {
                 case ClusterEvent.PROBLEM_BEGAN -> open.put(event.subject(), event.sentence());
-                case ClusterEvent.PROBLEM_ENDED -> open.remove(event.subject());
+                case ClusterEvent.PROBLEM_ENDED, ClusterEvent.PROBLEM_CHANGED ->
+                        open.remove(event.subject());
                 default -> {}
             }
         }
@@ -175,27 +179,42 @@ final class EventRules {
     /// @param silent members that have not reported: their problems are missing, not solved
     List<ClusterEvent> ofProblems(Instant now, List<Problem> problems, List<NodeId> silent) {
         List<ClusterEvent> events = new ArrayList<>();
-        Set<String> present = new HashSet<>();
+        Map<String, Problem> present = new LinkedHashMap<>();
         for (Problem problem : problems) {
-            String subject =
-                    ClusterEvent.shortened(problem.kind().label() + " " + problem.subject());
-            present.add(subject);
-            if (open.putIfAbsent(subject, problem.sentence()) == null) {
-                events.add(event(now, ClusterEvent.PROBLEM_BEGAN, subject, problem.sentence()));
-            }
+            present.putIfAbsent(
+                    ClusterEvent.shortened(problem.kind().label() + " " + problem.subject()),
+                    problem);
         }
+        // the new problems come last, so that they head a list with the newest first
         for (String subject : List.copyOf(open.keySet())) {
-            if (!present.contains(subject)
+            if (!present.containsKey(subject)
                     && silent.stream().noneMatch(id -> subject.endsWith(" " + id))) {
+                boolean isReplaced = isReplaced(listed.get(subject), present);
                 events.add(
                         event(
                                 now,
-                                ClusterEvent.PROBLEM_ENDED,
+                                isReplaced
+                                        ? ClusterEvent.PROBLEM_CHANGED
+                                        : ClusterEvent.PROBLEM_ENDED,
                                 subject,
-                                "Ended: " + open.remove(subject)));
+                                (isReplaced ? "Replaced by another problem: " : "Ended: ")
+                                        + open.remove(subject)));
             }
         }
+        present.forEach((subject, problem) -> {
+            if (open.putIfAbsent(subject, problem.sentence()) == null) {
+                events.add(event(now, ClusterEvent.PROBLEM_BEGAN, subject, problem.sentence()));
+            }
+        });
+        listed = present;
         return events;
+    }
+
+    private boolean isReplaced(@Nullable Problem gone, Map<String, Problem> present) {
+        return gone != null
+                && present.entrySet().stream()
+                        .anyMatch(one ->
+                                !open.containsKey(one.getKey()) && one.getValue().overlaps(gone));
     }
 
     /// A patch in bulk has many requests, so there is at most one event a minute for each user and

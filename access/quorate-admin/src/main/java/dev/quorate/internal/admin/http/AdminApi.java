@@ -175,12 +175,24 @@ public final class AdminApi {
                             AdminRequests.EntitySelection.class,
                             EntitiesService.EntityDocument.class,
                             "Reads one entity");
-    public static final AdminRoute<AdminRequests.EntityListing, RepairService.PageDocument> ENTITIES_LIST =
-            post("/v1/entities/list", ADMIN, AdminRequests.EntityListing.class, RepairService.PageDocument.class,
-                    "Lists a page of the entities of a type").with(Trait.HAS_DATA);
-    public static final AdminRoute<AdminRequests.EntityPatches, RepairService.PatchesDocument> ENTITIES_PATCH =
-            post("/v1/entities/patch", ADMIN, AdminRequests.EntityPatches.class, RepairService.PatchesDocument.class,
-                    "Changes the values of entities without their handlers").with(Trait.HAS_DATA);
+    public static final AdminRoute<AdminRequests.EntityListing, RepairService.PageDocument>
+            ENTITIES_LIST =
+                    post(
+                                    "/v1/entities/list",
+                                    ADMIN,
+                                    AdminRequests.EntityListing.class,
+                                    RepairService.PageDocument.class,
+                                    "Lists a page of the entities of a type")
+                            .with(Trait.HAS_DATA);
+    public static final AdminRoute<AdminRequests.EntityPatches, RepairService.PatchesDocument>
+            ENTITIES_PATCH =
+                    post(
+                                    "/v1/entities/patch",
+                                    ADMIN,
+                                    AdminRequests.EntityPatches.class,
+                                    RepairService.PatchesDocument.class,
+                                    "Changes the values of entities without their handlers")
+                            .with(Trait.HAS_DATA);
     public static final AdminRoute<AdminRequests.EntitySelection, EntitiesService.DeletedDocument>
             ENTITY_DELETE =
                     post(

@@ -115,7 +115,8 @@ public final class AdminRequests {
     public record EntityPatches(
             @Doc(value = "name of the type", required = true) @Nullable String type,
             @Doc("only reports the differences") @Nullable Boolean dryRun,
-            @Doc("the JSON Merge Patch of the entities that have none, as text") @Nullable String patch,
+            @Doc("the JSON Merge Patch of the entities that have none, as text")
+                    @Nullable String patch,
             @Doc(value = "the entities", required = true) @Nullable List<EntityPatch> entities) {}
 
     /// One entity of [EntityPatches].

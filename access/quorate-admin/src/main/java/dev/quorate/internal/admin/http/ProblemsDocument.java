@@ -5,6 +5,8 @@ import dev.quorate.internal.node.health.HealthReport;
 import dev.quorate.internal.node.health.HostFacts;
 import dev.quorate.internal.node.health.Problem;
 import dev.quorate.internal.node.health.ProblemList;
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
@@ -29,14 +31,24 @@ public record ProblemsDocument(
     /// One problem.
     ///
     /// @param severity `critical` or `warning`
+    /// @param groups all that it concerns; the subject may name only some
+    /// @param nodes likewise
     /// @param since in ISO 8601; empty if it is not known
     public record ListedProblem(
             String kind,
             String severity,
             String subject,
+            List<Long> groups,
+            List<Long> nodes,
             String since,
             String sentence,
-            String remedy) {}
+            String remedy) {
+        /// A node of 0.4.0 lists no groups and nodes.
+        public ListedProblem {
+            groups = Objects.requireNonNullElse(groups, List.of());
+            nodes = Objects.requireNonNullElse(nodes, List.of());
+        }
+    }
 
     /// A node that has answered.
     ///
@@ -76,6 +88,8 @@ public record ProblemsDocument(
                 problem.kind().label(),
                 problem.severity().label(),
                 problem.subject(),
+                problem.groups().stream().map(GroupId::value).toList(),
+                problem.nodes().stream().map(NodeId::value).toList(),
                 since == null ? "" : since.truncatedTo(ChronoUnit.SECONDS).toString(),
                 problem.sentence(),
                 problem.remedy());

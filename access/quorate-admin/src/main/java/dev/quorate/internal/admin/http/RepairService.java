@@ -1,19 +1,20 @@
 package dev.quorate.internal.admin.http;
 
-import java.util.Optional;
 import static dev.quorate.internal.admin.http.EntitiesService.attempt;
+
+import dev.quorate.internal.entity.wire.EntityPage;
+import dev.quorate.internal.entity.wire.ExactJson;
+import dev.quorate.internal.entity.wire.PatchResult;
+import dev.quorate.internal.node.EntityRepairs;
 import dev.quorate.node.Quorate;
 import dev.quorate.types.VShardId;
 import java.util.List;
-import java.util.stream.IntStream;
-import dev.quorate.internal.node.EntityRepairs;
-import org.jspecify.annotations.Nullable;
-import dev.quorate.internal.entity.wire.ExactJson;
-import java.util.function.BiConsumer;
 import java.util.Locale;
-import dev.quorate.internal.entity.wire.PatchResult;
 import java.util.Objects;
-import dev.quorate.internal.entity.wire.EntityPage;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Lists and patches an application's entities over HTTP.
 public final class RepairService implements HttpService {
@@ -61,7 +62,9 @@ public final class RepairService implements HttpService {
         AdminApi.ENTITIES_LIST.serve(
                 rules, (_, body) -> attempt("The entities cannot be listed", () -> list(body)));
         AdminApi.ENTITIES_PATCH.serve(
-                rules, (request, body) -> attempt("The patch is refused", () -> patch(request.user(), body)));
+                rules,
+                (request, body) ->
+                        attempt("The patch is refused", () -> patch(request.user(), body)));
     }
 
     private EntityRepairs repairsOf(@Nullable String type) {
@@ -103,7 +106,7 @@ public final class RepairService implements HttpService {
     private PatchesDocument patch(String user, AdminRequests.EntityPatches which) {
         EntityRepairs repairs = repairsOf(which.type());
         Optional.ofNullable(which.patch()).ifPresent(repairs::requireFields);
-List<EntityRepairs.Edit> edits =
+        List<EntityRepairs.Edit> edits =
                 required(which.entities(), "entities").stream()
                         .map(one -> editOf(required(one, "entities"), which.patch()))
                         .toList();
@@ -123,7 +126,8 @@ List<EntityRepairs.Edit> edits =
                         .toList());
     }
 
-    private static EntityRepairs.Edit editOf(AdminRequests.EntityPatch one, @Nullable String shared) {
+    private static EntityRepairs.Edit editOf(
+            AdminRequests.EntityPatch one, @Nullable String shared) {
         return new EntityRepairs.Edit(
                 required(one.key(), "key"),
                 Objects.requireNonNullElse(one.revision(), ""),

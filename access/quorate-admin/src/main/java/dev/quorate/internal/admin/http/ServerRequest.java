@@ -21,8 +21,10 @@ record ServerRequest(
         String rawQuery,
         Map<String, List<String>> parameters,
         Map<String, String> variables,
-        HttpHeaders headers, String body, String user) {
-/// A path with these characters could be parsed differently after it is forwarded, and so reach
+        HttpHeaders headers,
+        String body,
+        String user) {
+    /// A path with these characters could be parsed differently after it is forwarded, and so reach
     /// another route than the one whose role was checked.
     private static final Pattern AMBIGUOUS = Pattern.compile("[%?#;\\p{Cc}]");
 
@@ -40,7 +42,10 @@ record ServerRequest(
                 uri.rawPath().replaceAll("/+", "/"),
                 uri.rawQuery(),
                 uri.parameters(),
-                Map.of(), headers, body, "a user of another node");
+                Map.of(),
+                headers,
+                body,
+                "a user of another node");
     }
 
     ServerRequest withVariables(Map<String, String> values) {
@@ -49,7 +54,8 @@ record ServerRequest(
     }
 
     ServerRequest sentBy(String name) {
-        return new ServerRequest(method, path, rawPath, rawQuery, parameters, variables, headers, body, name);
+        return new ServerRequest(
+                method, path, rawPath, rawQuery, parameters, variables, headers, body, name);
     }
 
     String variable(String name) {

@@ -25,6 +25,8 @@ class EventRulesTest {
                     Problem.Kind.DISK_LOW,
                     Problem.Severity.WARNING,
                     "n2",
+                    List.of(),
+                    List.of(OTHER),
                     null,
                     "Little space.",
                     "Free some.",
@@ -106,6 +108,25 @@ class EventRulesTest {
                 .map(ClusterEvent::sentence)
                 .containsExactly("Ended: Little space.");
         assertThat(restarted.ofProblems(NOW, List.of(), List.of())).isEmpty();
+    }
+
+    @Test
+    void aProblemThatHasBecomeWorseHasNotEnded() {
+        Problem full =
+                new Problem(
+                        Problem.Kind.DISK_FULL,
+                        Problem.Severity.CRITICAL,
+                        "n2",
+                        List.of(),
+                        List.of(OTHER),
+                        null,
+                        "No space.",
+                        "Free some.",
+                        VShardSet.NONE);
+        rules.ofProblems(NOW, List.of(DISK_LOW), List.of());
+
+        assertThat(kinds(rules.ofProblems(NOW, List.of(full), List.of())))
+                .containsExactly("problem-changed", "problem-began");
     }
 
     @Test

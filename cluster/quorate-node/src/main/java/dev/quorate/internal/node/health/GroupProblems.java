@@ -357,7 +357,7 @@ final class GroupProblems {
                                 .formatted(closed.size(), VShardId.COUNT);
         return finding.kind()
                 .warning(
-                        names,
+                        ids,
                         "In %s, %s.%s".formatted(names, finding.text(), effect),
                         finding.remedy())
                 .criticalIf(finding.isCritical())

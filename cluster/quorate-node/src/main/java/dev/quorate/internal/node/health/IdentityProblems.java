@@ -2,6 +2,7 @@ package dev.quorate.internal.node.health;
 
 import dev.quorate.internal.enrolment.IdentityConflicts.Conflict;
 import dev.quorate.internal.node.health.Problem.Kind;
+import dev.quorate.types.NodeId;
 import java.util.List;
 
 /// The problems of copied and emptied directories. Pure.
@@ -52,7 +53,7 @@ final class IdentityProblems {
                                 + " away, and start them with the right cluster.id.");
             case RECOVERED_APART ->
                     Kind.SECOND_CLUSTER.critical(
-                            "n" + subject,
+                            new NodeId(Long.parseLong(subject)),
                             sentence,
                             "Stop it, run `quorate nodes remove %s`, and let it join with an empty directory. If it has the data that you want instead, stop the other nodes."
                                     .formatted(subject));

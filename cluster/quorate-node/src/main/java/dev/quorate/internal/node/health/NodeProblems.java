@@ -299,12 +299,14 @@ final class NodeProblems {
         for (List<NodeInfo> same : sharing.values()) {
             boolean isLoadBalancer = same.size() == running.size() && same.size() > 2;
             if (same.size() > 1 && !isLoadBalancer) {
-                String names = Evidence.names(same.stream().map(NodeInfo::id).toList());
+                List<NodeId> ids = same.stream().map(NodeInfo::id).toList();
                 all.add(
                         Kind.NODE_DEGRADED.warning(
-                                names,
+                                ids,
                                 "%s announce the same Redis address %s, so clients are redirected to the wrong node."
-                                        .formatted(names, same.getFirst().clientAddress()),
+                                        .formatted(
+                                                Evidence.names(ids),
+                                                same.getFirst().clientAddress()),
                                 "Correct redis.announce, and restart the node that you change."));
             }
         }

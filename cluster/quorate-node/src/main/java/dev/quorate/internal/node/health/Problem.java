@@ -1,19 +1,27 @@
 package dev.quorate.internal.node.health;
 
+import dev.quorate.types.GroupId;
+import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardSet;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// Something that needs an operator's attention.
 ///
 /// @param subject what it concerns, such as `n2`, `g1 g3` or `cluster`
+/// @param groups all that it concerns, also if the subject names only some
+/// @param nodes likewise
 /// @param since null if that is not known
 /// @param vshards those that clients may be unable to use because of it
 public record Problem(
         Kind kind,
         Severity severity,
         String subject,
+        List<GroupId> groups,
+        List<NodeId> nodes,
         @Nullable Instant since,
         String sentence,
         String remedy,
@@ -79,11 +87,21 @@ public record Problem(
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
 
+        /// @param subject a text, the id of a group or node, or a list of such ids
         Problem critical(Object subject, String sentence, String remedy) {
+            List<?> parts = subject instanceof List<?> several ? several : List.of(subject);
             return new Problem(
                     this,
                     Severity.CRITICAL,
-                    subject.toString(),
+                    Evidence.names(parts),
+                    parts.stream()
+                            .filter(GroupId.class::isInstance)
+                            .map(GroupId.class::cast)
+                            .toList(),
+                    parts.stream()
+                            .filter(NodeId.class::isInstance)
+                            .map(NodeId.class::cast)
+                            .toList(),
                     null,
                     sentence,
                     remedy,
@@ -108,11 +126,19 @@ public record Problem(
         }
     }
 
+    /// Whether both concern one group or node.
+    public boolean overlaps(Problem other) {
+        return !Collections.disjoint(groups, other.groups)
+                || !Collections.disjoint(nodes, other.nodes);
+    }
+
     Problem criticalIf(boolean isCritical) {
         return new Problem(
                 kind,
                 isCritical ? Severity.CRITICAL : Severity.WARNING,
                 subject,
+                groups,
+                nodes,
                 since,
                 sentence,
                 remedy,
@@ -120,10 +146,10 @@ public record Problem(
     }
 
     Problem begunAt(@Nullable Instant time) {
-        return new Problem(kind, severity, subject, time, sentence, remedy, vshards);
+        return new Problem(kind, severity, subject, groups, nodes, time, sentence, remedy, vshards);
     }
 
     Problem closing(VShardSet closed) {
-        return new Problem(kind, severity, subject, since, sentence, remedy, closed);
+        return new Problem(kind, severity, subject, groups, nodes, since, sentence, remedy, closed);
     }
 }

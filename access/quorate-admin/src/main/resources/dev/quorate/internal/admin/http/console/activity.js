@@ -12,6 +12,8 @@ const oldestFirst = rows => rows.toSorted((a, b) => b.millis - a.millis);
 
 export async function activityPage() {
   const [locks, running] = await Promise.all([json('v1/transactions'), json('v1/queries')]);
+  const unlessUnknown = (list, sentence) => (list.unanswered.length > 0 ? 'Not known: some replies are missing.' : sentence);
+  const lackingGroups = () => lacking(locks.unanswered, groupLink);
   return [
     heading('Transactions and queries'),
     card('holders', counted('Locks of transactions', locks.holders, locks.holder_count),
@@ -24,21 +26,21 @@ export async function activityPage() {
         ['Home', one => (one.home === null ? NONE : groupLink(one.home))],
         ['Coordinator', one => nodeLink(one.coordinator)],
         ['Slots', one => one.slots, 'long'],
-      ], oldestFirst(locks.holders), 'No transaction holds a lock.'),
-      lacking(locks.unanswered, groupLink)),
+      ], oldestFirst(locks.holders), unlessUnknown(locks, 'No transaction holds a lock.')),
+      lackingGroups()),
     card('waiters', counted('Requests that wait for locks', locks.waiters, locks.waiter_count), table([
       ['Kind', one => one.kind],
       ['Transaction', one => element('code', {}, one.transaction ?? NONE)],
       ['For', forHowLong],
       ['Group', one => groupLink(one.group)],
       ['Slots', one => one.slots, 'long'],
-    ], oldestFirst(locks.waiters), 'No request waits.')),
+    ], oldestFirst(locks.waiters), unlessUnknown(locks, 'No request waits.')), lackingGroups()),
     card('commits', counted('Unfinished commits', locks.open_commits, locks.open_commit_count), table([
       ['Transaction', one => element('code', {}, one.transaction)],
       ['For', forHowLong],
       ['Home', one => groupLink(one.home)],
       ['Not confirmed by', one => joined(one.unfinished.map(groupLink)), 'long'],
-    ], oldestFirst(locks.open_commits), 'All commits have reached their groups.')),
+    ], oldestFirst(locks.open_commits), unlessUnknown(locks, 'All commits have reached their groups.')), lackingGroups()),
     card('queries', `Queries: ${running.queries.length}`,
       table([
         ['Id', one => element('code', {}, one.id)],
@@ -46,7 +48,7 @@ export async function activityPage() {
         ['Coordinator', one => nodeLink(one.coordinator)],
         ['vShards', one => number(one.vshards)],
         ['Name', one => one.name, 'long'],
-      ], running.queries, 'No query is running.'),
+      ], running.queries, unlessUnknown(running, 'No query is running.')),
       lacking(running.unanswered, nodeLink)),
   ];
 }

@@ -11,6 +11,9 @@ let accepted = '';
 
 /** @param token instead of the browser's credential */
 async function read(path, token = accepted) {
+  if (!/^[!-~]*$/.test(token)) {
+    throw Object.assign(new Error('a token has only ASCII characters'), {status: 401});
+  }
   const headers = {'X-Requested-With': 'console', ...(token && {Authorization: `Bearer ${token}`})};
   const answer = await fetch(path, {cache: 'no-store', headers, signal: AbortSignal.timeout(15_000)});
   if (answer.ok) {
@@ -57,7 +60,13 @@ export async function readCluster() {
     json('v1/status'), json('v1/nodes'), json('v1/problems').catch(() => null)]);
   const nodes = members.nodes.filter(one => one.state !== 'decommissioned');
   const up = new Set(nodes.filter(one => one.link_up && !['dead', 'left'].includes(one.reach)).map(one => one.id));
-  return {status, nodes, up, problems: found?.problems ?? null, reports: new Map(found?.nodes.map(one => [one.id, one]))};
+  const problems = found?.problems ?? null;
+  // otherwise the node's copy of group 0 may be outdated, and with it nodes, groups and locks
+  const metadata = status.groups.find(one => one.id === 0);
+  const isConfirmed = Boolean(metadata) && metadata.leader !== null
+    && 2 * metadata.replicas.filter(id => up.has(id)).length > metadata.replicas.length
+    && !problems?.some(one => one.kind === 'quorum-lost' && one.groups.includes(0));
+  return {status, nodes, up, problems, isConfirmed, reports: new Map(found?.nodes.map(one => [one.id, one]))};
 }
 
 /** The groups with their vShards and loads, the moves, and the decisions. */

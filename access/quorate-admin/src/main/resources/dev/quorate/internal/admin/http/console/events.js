@@ -7,7 +7,8 @@ import {subjectLinks, withCode} from './tables.js';
 const LATEST = 10;
 const ALL = 1000;
 const TINTS = new Map([
-  ['node-down', 'bad'], ['udp-blocked', 'bad'], ['problem-began', 'warn'], ['node-up', 'good'], ['problem-ended', 'good']]);
+  ['node-down', 'bad'], ['udp-blocked', 'bad'], ['problem-began', 'warn'], ['problem-changed', 'warn'],
+  ['node-up', 'good'], ['problem-ended', 'good']]);
 
 const eventTable = ({events, unanswered}) => [
   table([

@@ -58,13 +58,13 @@ export async function groupPage(cluster, id) {
   const placement = await readPlacement(cluster);
   const group = placement.groups.find(one => one.id === id);
   if (!group) {
-    return [card('missing', `Group ${id}`, note('The cluster has no such group.'))];
+    return [card('missing', 'Group', note('The cluster has no such group.'))];
   }
   const nodes = [...new Set([...group.replicas, ...group.voters, ...group.learners])].sort((a, b) => a - b);
   const replicas = await Promise.all(nodes.map(node => readReplica(cluster, id, node)));
   return [
     heading(`Group ${id}`, id === 0 && ', metadata'),
-    problemList(cluster, `g${id}`),
+    problemList(cluster, one => one.groups.includes(id)),
     figures([
       ['State', groupState(cluster, group)],
       ['Leader', leaderOf(group)],

@@ -7,7 +7,15 @@ const counted = (title, shown, count) => `${title}: ${count > shown.length ? `th
 
 const remaining = one => duration(one.remaining_millis / 1000);
 
-export async function locksPage() {
+/** A holder gives up when its session ends, also if group 0 cannot record that. */
+function stateOf(claim, isConfirmed) {
+  if (claim.remaining_millis === 0) {
+    return tinted('bad', 'expired');
+  }
+  return isConfirmed ? tinted(claim.state === 'waits' && 'quiet', claim.state) : tinted('warn', `${claim.state}, unconfirmed`);
+}
+
+export async function locksPage({isConfirmed}) {
   const all = await json('v1/locks');
   return [
     heading('Locks'),
@@ -15,7 +23,7 @@ export async function locksPage() {
       table([
         ['Kind', one => one.kind],
         ['Name', one => one.name, 'long'],
-        ['State', one => tinted(one.state === 'waits' && 'quiet', one.state)],
+        ['State', one => stateOf(one, isConfirmed)],
         ['Token', one => `${one.token}`],
         ['Owner', one => one.owner, 'long'],
         ['Session ends in', remaining],

@@ -3,7 +3,7 @@ import {json, metrics, readHistory, readPlacement} from './api.js';
 import {charts} from './charts.js';
 import {card, facts, figures, halfCard, heading, nodeLink, note, table, tinted} from './dom.js';
 import {NONE, bytes, duration, millis, time} from './format.js';
-import {decisionTable, groupTable, nodeState, problemList} from './tables.js';
+import {decisionTable, groupTable, membership, nodeState, problemList} from './tables.js';
 
 /** What only the node itself can report. */
 async function readNode(id) {
@@ -16,7 +16,7 @@ async function readNode(id) {
 function details(node, own) {
   const troubles = own?.info.subsystems.filter(one => one.trouble) ?? [];
   return halfCard('details', 'Details', facts([
-    ['Membership', node.state],
+    ['Membership', membership(node)],
     ['Labels', Object.entries(node.labels ?? {}).map(pair => pair.join('=')).join(', ') || NONE],
     ['Redis', node.client || NONE],
     ['Links', node.links || NONE],
@@ -42,7 +42,7 @@ const linkTable = links => table([
 export async function nodePage(cluster, id) {
   const node = cluster.nodes.find(one => one.id === id);
   if (!node) {
-    return [card('missing', `Node ${id}`, note('The cluster has no such node.'))];
+    return [card('missing', 'Node', note('The cluster has no such node.'))];
   }
   let failure = 'The node is not reachable.';
   const [history, placement, own] = await Promise.all([readHistory(), readPlacement(cluster),
@@ -50,7 +50,7 @@ export async function nodePage(cluster, id) {
   const used = own && [...own.values].filter(([name]) => name.startsWith('quorate_disk_used_bytes'));
   return [
     heading(`Node ${id}`),
-    problemList(cluster, `n${id}`),
+    problemList(cluster, one => one.nodes.includes(id)),
     figures([
       ['State', nodeState(cluster, node)],
       ['Up for', own ? duration(own.status.uptime_seconds) : NONE],

@@ -1,11 +1,11 @@
 // The page of the whole cluster.
 import {readHistory, readPlacement} from './api.js';
 import {charts} from './charts.js';
-import {card, figures, nodeLink, table, tinted} from './dom.js';
+import {card, element, figures, nodeLink, table, tinted} from './dom.js';
 import {latestEvents} from './events.js';
 import {NONE, bytes, duration, millis, number} from './format.js';
 import {vshardMap} from './map.js';
-import {decisionTable, groupTable, nodeState, problemList} from './tables.js';
+import {decisionTable, groupTable, membership, nodeState, problemList} from './tables.js';
 
 const share = (count, all) => tinted(count < all && 'bad', `${count} / ${all}`);
 
@@ -22,7 +22,7 @@ function nodeTable(cluster, history) {
   };
   return card('nodes', 'Nodes', table([
     ['Node', node => nodeLink(node.id)],
-    ['State', node => [nodeState(cluster, node), node.state !== 'active' && `, ${node.state}`]],
+    ['State', node => [nodeState(cluster, node), membership(node) !== 'active' && `, ${membership(node)}`]],
     ['Leads', node => node.leads],
     ['Replicas', node => node.groups],
     ['Writes/s', node => number(latest(node)?.writes)],
@@ -38,6 +38,9 @@ function nodeTable(cluster, history) {
   ], cluster.nodes));
 }
 
+const shortcuts = () => element('p', {id: 'shortcuts', class: 'full'},
+  ['nodes', 'events', 'groups', 'decisions'].map(id => element('button', {'data-target': id}, `To the ${id}`)));
+
 export async function overviewPage(cluster) {
   const [history, placement, events] = await Promise.all([readHistory(), readPlacement(cluster), latestEvents()]);
   const now = history.cluster.at(-1);
@@ -45,10 +48,11 @@ export async function overviewPage(cluster) {
   const sizes = groups.filter(one => one.id !== 0 && one.vshards !== 0).map(one => one.load?.stored_bytes ?? NaN);
   return [
     problemList(cluster),
+    shortcuts(),
     figures([
       ['Nodes up', share(cluster.up.size, cluster.nodes.length)],
       ['Groups with leader', share(groups.filter(one => one.leader !== null).length, groups.length)],
-      ['Data, one copy', bytes(sizes.reduce((sum, one) => sum + one, 0))],
+      ['Data, one copy, up to 1 min old', bytes(sizes.reduce((sum, one) => sum + one, 0))],
       ['Cluster writes/s', number(now?.writes)],
       ['Cluster reads/s', number(now?.reads)],
       ['Cluster write p99', millis(now?.write_p99_micros)],

@@ -15,6 +15,7 @@
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <shedlock.version>7.12.0</shedlock.version>
     <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-test.version>7.1.1</spring-test.version>
     <spring-integration.version>7.2.1</spring-integration.version>
   </properties>
 
@@ -30,7 +31,9 @@
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><optional>true</optional></dependency>
     <dependency><groupId>net.javacrumbs.shedlock</groupId><artifactId>shedlock-core</artifactId><version>${shedlock.version}</version><optional>true</optional></dependency>
     <dependency><groupId>org.springframework.integration</groupId><artifactId>spring-integration-core</artifactId><version>${spring-integration.version}</version><optional>true</optional></dependency>
+    <dependency><groupId>org.springframework</groupId><artifactId>spring-test</artifactId><version>${spring-test.version}</version><optional>true</optional></dependency>
 
+    <dependency><groupId>org.mockito</groupId><artifactId>mockito-core</artifactId><version>5.24.0</version><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-indexes</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-test</artifactId><version>${spring-boot.version}</version><scope>test</scope></dependency>
     <dependency><groupId>net.javacrumbs.shedlock</groupId><artifactId>shedlock-spring</artifactId><version>${shedlock.version}</version><scope>test</scope></dependency>

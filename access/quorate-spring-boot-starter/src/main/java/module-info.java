@@ -17,6 +17,7 @@ open module dev.quorate.spring {
     requires spring.context;
     requires spring.core;
     requires static spring.integration.core;
+    requires static spring.test;
 
     exports dev.quorate.spring;
 }

@@ -1,36 +1,37 @@
 package dev.quorate.examples;
 
 import static dev.quorate.tables.relation.Expr.column;
-import java.util.stream.Gatherers;
-import java.math.BigDecimal;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.List;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.admin.NodeAdmin;
+import dev.quorate.entities.Entities;
+import dev.quorate.entity.Entity;
+import dev.quorate.entity.EntityEvent;
 import dev.quorate.indexes.EntityTable;
-import org.junit.jupiter.api.BeforeEach;
-import dev.quorate.tables.relation.Relation;
-import org.junit.jupiter.api.AfterEach;
 import dev.quorate.message.Read;
+import dev.quorate.message.Write;
+import dev.quorate.node.EntityRef;
 import dev.quorate.node.Quorate;
 import dev.quorate.tables.Column;
-import dev.quorate.entities.Entities;
-import java.util.concurrent.CompletableFuture;
-import dev.quorate.entity.Entity;
-import java.nio.file.Files;
-import org.junit.jupiter.api.Tag;
-import dev.quorate.entity.EntityEvent;
-import dev.quorate.node.EntityRef;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.atomic.AtomicBoolean;
-import dev.quorate.message.Write;
+import dev.quorate.tables.relation.Relation;
 import java.io.IOException;
-import java.util.stream.Stream;
-import dev.quorate.admin.NodeAdmin;
-import java.util.stream.IntStream;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An operator lists and patches entities with the command line (rules V9 and V10).
@@ -56,18 +57,30 @@ class EntityRepairsIT {
 
     record Get() implements Read<Ticket> {}
 
-    private static final Ticket NEW = new Ticket(Priority.LOW, new Owner(""), new BigDecimal("1.50"), 0);
+    private static final Ticket NEW =
+            new Ticket(Priority.LOW, new Owner(""), new BigDecimal("1.50"), 0);
 
     private static final Entity<Ticket> TICKET =
             Entity.of("ticket", NEW)
                     .onWrite(
                             Open.class,
-                            (one, open) -> one.set(new Ticket(Priority.LOW, new Owner(open.owner()), NEW.cost(), 0)))
+                            (one, open) ->
+                                    one.set(
+                                            new Ticket(
+                                                    Priority.LOW,
+                                                    new Owner(open.owner()),
+                                                    NEW.cost(),
+                                                    0)))
                     .onWrite(
                             Edit.class,
                             (one, _) -> {
                                 Ticket old = one.get();
-                                return one.set(new Ticket(old.priority(), old.owner(), old.cost(), old.edits() + 1));
+                                return one.set(
+                                        new Ticket(
+                                                old.priority(),
+                                                old.owner(),
+                                                old.cost(),
+                                                old.edits() + 1));
                             })
                     .onRead(Get.class, (one, _) -> one.get());
 
@@ -97,11 +110,16 @@ class EntityRepairsIT {
 
     private String entity(int exitCode, Object... words) throws Exception {
         return EntityOperationsIT.command(
-                exitCode, node, admin, Stream.concat(Stream.of("entity", "ticket"), Stream.of(words)).toArray());
+                exitCode,
+                node,
+                admin,
+                Stream.concat(Stream.of("entity", "ticket"), Stream.of(words)).toArray());
     }
 
     private long countHigh() {
-        return Relation.of(TICKETS.table()).where(column("priority").eq("HIGH")).count(node.queries().within(LIMIT));
+        return Relation.of(TICKETS.table())
+                .where(column("priority").eq("HIGH"))
+                .count(node.queries().within(LIMIT));
     }
 
     @Test
@@ -111,18 +129,35 @@ class EntityRepairsIT {
         ticket("other\n1").ask(new Open("Zoë"));
         List<EntityEvent> events = new CopyOnWriteArrayList<>();
 
-        assertThat(entity(0, "--prefix", "acme/")).containsPattern("acme/1 +1.50 +0 .*LOW").doesNotContain("other", "\u001b");
-        assertThat(entity(0, "--where", "owner.name!=Bob\u001b[2J", "--where", "cost=1.5", "-o", "json").lines()).filteredOn(line -> line.startsWith("{")).hasSize(2)
+        assertThat(entity(0, "--prefix", "acme/"))
+                .containsPattern("acme/1 +1.50 +0 .*LOW")
+                .doesNotContain("other", "\u001b");
+        assertThat(
+                        entity(
+                                        0,
+                                        "--where",
+                                        "owner.name!=Bob\u001b[2J",
+                                        "--where",
+                                        "cost=1.5",
+                                        "-o",
+                                        "json")
+                                .lines())
+                .filteredOn(line -> line.startsWith("{"))
+                .hasSize(2)
                 .allMatch(line -> line.contains("\"cost\":1.50"));
-        assertThat(entity(1, "--where", "owner.nme=x")).contains("no field \"owner.nme\", only [name]");
-        assertThat(entity(1, "--patch", "{\"prio\":1}", "--prefix", "none")).contains("no field \"prio\"");
-        assertThat(entity(1, "--patch", "{\"priority\":\"High\"}")).contains("invalid", "Nothing was changed");
+        assertThat(entity(1, "--where", "owner.nme=x"))
+                .contains("no field \"owner.nme\", only [name]");
+        assertThat(entity(1, "--patch", "{\"prio\":1}", "--prefix", "none"))
+                .contains("no field \"prio\"");
+        assertThat(entity(1, "--patch", "{\"priority\":\"High\"}"))
+                .contains("invalid", "Nothing was changed");
         assertThat(entity(0, "acme/1", "--patch", "{\"priority\":\"HIGH\"}", "--dry-run"))
                 .contains("acme/1: priority: \"LOW\" -> \"HIGH\"");
         assertThat(countHigh()).isZero();
 
         try (var _ = ticket("acme/1").watch(events::add)) {
-            assertThat(entity(0, "--prefix", "acme/", "--patch", "{\"priority\":\"HIGH\"}")).contains("Patched: 2");
+            assertThat(entity(0, "--prefix", "acme/", "--patch", "{\"priority\":\"HIGH\"}"))
+                    .contains("Patched: 2");
             await().until(() -> events.size() == 1);
         }
         assertThat(countHigh()).isEqualTo(2);
@@ -137,7 +172,8 @@ class EntityRepairsIT {
                 {"key":"gone","patch":{"cost":9}}
                 """,
                 StandardCharsets.UTF_16LE);
-        assertThat(entity(1, "--patch-file", file)).contains("Patched: 1", "changed meanwhile", "gone: skipped");
+        assertThat(entity(1, "--patch-file", file))
+                .contains("Patched: 1", "changed meanwhile", "gone: skipped");
         assertThat(ticket("other\n1").ask(new Get()))
                 .isEqualTo(new Ticket(Priority.LOW, new Owner("Zoë"), new BigDecimal("0.10"), 0));
         assertThat(ticket("acme/1").ask(new Get()).cost()).isEqualTo(NEW.cost());
@@ -173,7 +209,10 @@ class EntityRepairsIT {
         assertThat(countHigh()).isBetween(MANY - 20L, MANY - 1L);
         entity(0, "--where", "priority=LOW", "--patch", patch);
         assertThat(countHigh()).isEqualTo(MANY);
-        assertThat(IntStream.range(0, 20).mapToLong(i -> ticket("t" + i).ask(new Get()).edits()).sum())
+        assertThat(
+                        IntStream.range(0, 20)
+                                .mapToLong(i -> ticket("t" + i).ask(new Get()).edits())
+                                .sum())
                 .isEqualTo(written);
     }
 }

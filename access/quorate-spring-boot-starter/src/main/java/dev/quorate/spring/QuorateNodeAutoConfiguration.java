@@ -27,8 +27,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -43,6 +45,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /// Runs a node if `quorate.node.directory` is set. It hosts the beans that are entities or
 /// services, and is closed after the beans that use it.
@@ -55,15 +58,27 @@ public class QuorateNodeAutoConfiguration {
     /// For Spring.
     public QuorateNodeAutoConfiguration() {}
 
-    @Bean
-    @ConditionalOnMissingBean
-    Quorate quorate(
-            QuorateNodeProperties properties,
+    /// Owns the node. Other beans get it through [#quorate].
+    record StartedNode(Quorate node) implements AutoCloseable {
+        static final String NAME = "quorateNode";
+
+        @Override
+        public void close() {
+            node.close();
+        }
+    }
+
+    @Bean(StartedNode.NAME)
+    @ConditionalOnMissingBean(Quorate.class)
+    StartedNode quorateNode(
+            QuorateNodeProperties given,
+            TemporaryNodeConfiguration.@Nullable TemporaryNode temporary,
             ObjectProvider<StateMachineFactory> factory,
             ObjectProvider<Entity<?>> entities,
             ObjectProvider<Service<?, ?, ?>> services,
             ObjectProvider<Procedures> procedures,
             ListableBeanFactory beans) {
+        QuorateNodeProperties properties = temporary == null ? given : temporary.properties();
         QuorateBuilder builder =
                 Quorate.builder(Path.of(properties.directory()))
                         .settings(properties.settings())
@@ -84,7 +99,7 @@ public class QuorateNodeAutoConfiguration {
         Thread hook = new Thread(pending::close, "quorate-cancel-start");
         try {
             Runtime.getRuntime().addShutdownHook(hook);
-            return pending.await(properties.startTimeout());
+            return new StartedNode(pending.await(properties.startTimeout()));
         } catch (RuntimeException failure) {
             pending.close();
             // the node may have become ready just now
@@ -93,6 +108,15 @@ public class QuorateNodeAutoConfiguration {
         } finally {
             remove(hook);
         }
+    }
+
+    /// It exists before the node, so the beans of entities may use beans that inject it.
+    @Bean(destroyMethod = "")
+    @ConditionalOnMissingBean
+    Quorate quorate(ObjectProvider<StartedNode> started, ConfigurableListableBeanFactory beans) {
+        beans.registerDependentBean(StartedNode.NAME, "quorate");
+        return Quorate.deferred(
+                SingletonSupplier.of(() -> started.getObject().node().internal())::obtain);
     }
 
     private static void remove(Thread hook) {

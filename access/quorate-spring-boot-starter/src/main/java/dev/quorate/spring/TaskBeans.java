@@ -4,6 +4,7 @@ import dev.quorate.entity.TaskHandler;
 import dev.quorate.entity.Tasks;
 import dev.quorate.internal.entity.wire.OutboxHost;
 import dev.quorate.node.Quorate;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -70,7 +71,9 @@ final class TaskBeans
                             + name
                             + " does not name its task: declare it as TaskHandler<YourTask>");
         }
-        return tasks.on(type, handler);
+        // a mock answers the default methods with 0 and null
+        boolean isMock = handler.concurrency() == 0 && Objects.isNull(handler.retryPolicy());
+        return tasks.on(type, isMock ? handler::run : handler);
     }
 
     private static @Nullable Class<?> taskOf(ResolvableType handler) {

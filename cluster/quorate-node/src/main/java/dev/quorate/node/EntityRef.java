@@ -52,6 +52,7 @@ public final class EntityRef implements Recipient {
     private final String key;
     private final VShardId vshard;
     private final Options options;
+    private final Duration limit;
 
     record Options(
             Duration limit,
@@ -77,6 +78,7 @@ public final class EntityRef implements Recipient {
         this.type = type;
         this.key = key;
         this.options = options;
+        limit = client.node.minDeadline().lengthen(options.limit);
         vshard = KeySlot.vshardOf(key.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -95,7 +97,7 @@ public final class EntityRef implements Recipient {
 
     /// Another level for reads than linearizable.
     public EntityRef withLevel(ReadLevel level) {
-        return with(new Options(options.limit, level, options.id, options.once));
+        return with(new Options(limit, level, options.id, options.once));
     }
 
     /// Like [#once(String, Duration)], for a day.
@@ -113,22 +115,19 @@ public final class EntityRef implements Recipient {
 
         return with(
                 new Options(
-                        options.limit,
-                        options.level,
-                        null,
-                        EntityRequest.Once.of(idempotencyKey, kept)));
+                        limit, options.level, null, EntityRequest.Once.of(idempotencyKey, kept)));
     }
 
     /// Applies a write once for all calls with this id, while it is valid; see
     /// [Shards#newRequestId]. With another message they fail with `KEY_REUSED`.
     public EntityRef once(RequestId id) {
-        return with(new Options(options.limit, options.level, id, null));
+        return with(new Options(limit, options.level, id, null));
     }
 
     /// Sends a message, and waits for its reply.
     @Override
     public <R extends @Nullable Object> R ask(Message<R> message) {
-        return client.await(askAsync(message), options.limit);
+        return client.await(askAsync(message), limit);
     }
 
     /// Like [#ask], without blocking. Concurrent messages have no order.
@@ -156,7 +155,7 @@ public final class EntityRef implements Recipient {
                 .versions()
                 .whenActive(
                         call.need(),
-                        options.limit,
+                        limit,
                         left -> {
                             if (!call.handler().isWrite()) {
                                 return client.read(call.request(), options.level, left);
@@ -191,7 +190,7 @@ public final class EntityRef implements Recipient {
     private Reading<Outcome.Applied> positioned(Supplier<CompletableFuture<Outcome>> read) {
         while (true) {
             long epoch = client.cluster.shards().epochOf(vshard);
-            Outcome.Applied applied = Outcomes.applied(client.await(read.get(), options.limit));
+            Outcome.Applied applied = Outcomes.applied(client.await(read.get(), limit));
             if (epoch == client.cluster.shards().epochOf(vshard)) {
                 return new Reading<>(applied, new Watch.Position(epoch, applied.at().index()));
             }
@@ -208,7 +207,7 @@ public final class EntityRef implements Recipient {
                                 client.read(
                                         new EntityRequest.Locate(type.name(), key),
                                         ReadLevel.LINEARIZABLE,
-                                        options.limit))
+                                        limit))
                         .position(),
                 consumer);
     }
@@ -235,7 +234,7 @@ public final class EntityRef implements Recipient {
     }
 
     private void awaitType() {
-        client.node.versions().awaitActive(type.name(), 1, /* isWrite= */ false, options.limit);
+        client.node.versions().awaitActive(type.name(), 1, /* isWrite= */ false, limit);
     }
 
     @Override

@@ -584,7 +584,9 @@ public final class Queries {
 
     private long deadlineNanos(Duration usual) {
         return host.scheduler().nanos()
-                + Objects.requireNonNullElse(options.deadline, usual).toNanos();
+                + options.minDeadline
+                        .lengthen(Objects.requireNonNullElse(options.deadline, usual))
+                        .toNanos();
     }
 
     private RejectedException rejected(QueryFailure failure) {

@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 
@@ -53,9 +54,9 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class Quorate implements Cluster, AutoCloseable {
 
-    private final AssembledNode node;
+    private final Supplier<AssembledNode> node;
 
-    private Quorate(AssembledNode node) {
+    private Quorate(Supplier<AssembledNode> node) {
         this.node = node;
     }
 
@@ -93,7 +94,9 @@ public final class Quorate implements Cluster, AutoCloseable {
             StateMachineFactory factory,
             SnapshotTransfer transfer,
             HostNames names) {
-        return AssembledNode.start(config, factory, transfer, names, Quorate::new).facade();
+        return AssembledNode.start(
+                        config, factory, transfer, names, started -> new Quorate(() -> started))
+                .facade();
     }
 
     /// Starts a single-node cluster with its data in `directory`; founds it if the directory is
@@ -103,55 +106,55 @@ public final class Quorate implements Cluster, AutoCloseable {
     public static Quorate startSingle(Path directory, StateMachineFactory factory) {
         AssembledNode.prepareSingle(QuorateConfig.load(directory), factory);
         Quorate started = start(QuorateConfig.load(directory), factory);
-        started.node.awaitSingle();
+        started.internal().awaitSingle();
         return started;
     }
 
     @Override
     public ClusterView view() {
-        return node.view();
+        return internal().view();
     }
 
     @Override
     public int version() {
-        return node.version();
+        return internal().version();
     }
 
     @Override
     public @Nullable String growthRefusal(VShardId vshard) {
-        return node.growthRefusal(vshard);
+        return internal().growthRefusal(vshard);
     }
 
     @Override
     public ClusterRole role() {
-        return node.role();
+        return internal().role();
     }
 
     @Override
     public Shards shards() {
-        return node.shards();
+        return internal().shards();
     }
 
     @Override
     public Map<NodeId, String> addresses(String purpose) {
-        return node.addresses(purpose);
+        return internal().addresses(purpose);
     }
 
     @Override
     public Cluster completingOn(Executor executor) {
-        return node.completingOn(executor);
+        return internal().completingOn(executor);
     }
 
     /// Queries over many vShards, with the default options.
     @Override
     public Queries queries() {
-        return node.queries();
+        return internal().queries();
     }
 
     /// Offers transactions and queries to clients, in place of earlier ones. Call it before the
     /// listener for clients starts.
     public void register(Procedures procedures) {
-        node.register(procedures);
+        internal().register(procedures);
     }
 
     /// Runs the tasks that entities start with these handlers, beside earlier ones for other
@@ -163,27 +166,27 @@ public final class Quorate implements Cluster, AutoCloseable {
     /// @throws StartRefused if a class has changed, so that it would misread waiting tasks. The
     ///   node then stops
     public void register(Tasks tasks) {
-        node.register(tasks);
+        internal().register(tasks);
     }
 
     /// One entity of a type that the nodes of this cluster host. Every key has one, which begins
     /// with the type's initial value.
     public EntityRef entity(Entity<?> type, String key) {
-        return node.entityClient().ref(type, key);
+        return internal().entityClient().ref(type, key);
     }
 
     /// All entities of a type.
     public EntitySet entities(Entity<?> type) {
-        return node.entityClient().all(type);
+        return internal().entityClient().all(type);
     }
 
     /// Access to a service that the nodes of this cluster host ([dev.quorate.service.Services]).
     public <C, Q extends @Nullable Object, A extends @Nullable Object>
             ServiceClient<C, Q, A> service(Service<C, Q, A> service) {
-        if (node.entityClient().node.entities() != null) {
+        if (internal().entityClient().node.entities() != null) {
             throw new IllegalStateException(EntityHost.NO_SERVICES);
         }
-        return new ServiceClient<>(service, node);
+        return new ServiceClient<>(service, internal());
     }
 
     /// Runs a transaction across groups; see [TransactionClient#transact].
@@ -208,88 +211,88 @@ public final class Quorate implements Cluster, AutoCloseable {
 
     /// Transactions and snapshots with further options, such as another deadline.
     public TransactionClient transactionClient() {
-        return node.transactionClient();
+        return internal().transactionClient();
     }
 
     /// The application's catalog: a log of changes that every node gets.
     public Catalog catalog() {
-        return node.catalog();
+        return internal().catalog();
     }
 
     /// The cluster's metadata: its current view, and appliers for all its entries.
     public ClusterMetadata metadata() {
-        return node.metadata();
+        return internal().metadata();
     }
 
     /// Leases on versions of objects in the catalog.
     public Leases leases() {
-        return node.leases();
+        return internal().leases();
     }
 
     /// Numbers that are given out once.
     public Sequences sequences() {
-        return node.sequences();
+        return internal().sequences();
     }
 
     /// Settings of the whole cluster.
     public SharedSettings settings() {
-        return node.settings();
+        return internal().settings();
     }
 
     /// The rolling upgrade of the cluster.
     public ClusterUpgrade upgrade() {
-        return node.upgrade();
+        return internal().upgrade();
     }
 
     /// Locks, elections, barriers, and a register of services.
     public Coordination coordination() {
-        return node.coordination();
+        return internal().coordination();
     }
 
     /// Moves of vShards between groups.
     public VShards vshards() {
-        return node.vshards();
+        return internal().vshards();
     }
 
     /// Comparison and repair of replicas.
     public ReplicaChecks checks() {
-        return node.checks();
+        return internal().checks();
     }
 
     /// The nodes of the cluster.
     public Observed<List<ClusterView.Node>> topology() {
-        return new Observed<>(() -> view().nodes(), node.groupZero());
+        return new Observed<>(() -> view().nodes(), internal().groupZero());
     }
 
     /// The groups of the cluster, their leaders, and which of them has the state of a key.
     public Observed<Routing> routing() {
-        return new Observed<>(() -> Routing.of(view()), node.groupZero());
+        return new Observed<>(() -> Routing.of(view()), internal().groupZero());
     }
 
     /// A group, addressed directly. This method does not check that it exists: a request shows it.
     @Override
     public ReplicatedGroup group(GroupId group) {
-        return node.group(group);
+        return internal().group(group);
     }
 
     /// The heap that this node's services occupy, and their budget.
     public ServiceSizes serviceSizes() {
-        return node.serviceBudget().sizes();
+        return internal().serviceBudget().sizes();
     }
 
     /// The node's lifecycle state.
     public Lifecycle lifecycle() {
-        return node.lifecycle();
+        return internal().lifecycle();
     }
 
     /// The node's current status.
     public NodeStatus status() {
-        return node.status();
+        return internal().status();
     }
 
     /// How long requests and forced writes took since the start.
     public NodeDurations durations() {
-        return node.durations();
+        return internal().durations();
     }
 
     /// Passes each later duration to a listener, in nanoseconds. The listener runs on the node's
@@ -297,28 +300,33 @@ public final class Quorate implements Cluster, AutoCloseable {
     ///
     /// @return removes the listener
     public Runnable onDuration(NodeDurations.Operation operation, LongConsumer listener) {
-        return node.onDuration(operation, listener);
+        return internal().onDuration(operation, listener);
     }
 
     /// The configuration with which the node was started.
     public QuorateConfig config() {
-        return node.config();
+        return internal().config();
     }
 
     /// Certificates, join tokens and revocations; null on a node without links.
     public @Nullable NodeSecurity security() {
-        ClusterSecurity own = node.security();
+        ClusterSecurity own = internal().security();
         return own == null ? null : new NodeSecurity(own);
     }
 
     /// The nodes of the cluster, and operations to change them.
     public Membership membership() {
-        return node.membership();
+        return internal().membership();
     }
 
     /// The parts of the node, for the other modules of Quorate.
     public AssembledNode internal() {
-        return node;
+        return node.get();
+    }
+
+    /// For the other modules of Quorate: a node that can be passed around before it starts.
+    public static Quorate deferred(Supplier<AssembledNode> node) {
+        return new Quorate(node);
     }
 
     /// Waits until the node has been ready once: every group that it hosts has a leader, it has all
@@ -326,20 +334,20 @@ public final class Quorate implements Cluster, AutoCloseable {
     ///
     /// @return false if the limit has passed or the node cannot become ready
     public boolean awaitReady(Duration limit) {
-        return node.awaitReady(limit);
+        return internal().awaitReady(limit);
     }
 
     /// Completes with the final state when the node has stopped or failed. A failed node has
     /// released all its resources and must be restarted.
     public CompletableFuture<Lifecycle> ended() {
-        return node.ended();
+        return internal().ended();
     }
 
     /// Hands over this node's leadership (for `limits.drain` at most); the node still serves
     /// meanwhile. This is the first step of [#close], for callers that close listeners of their own
     /// afterwards. It cannot be undone.
     public void drain() {
-        node.drain();
+        internal().drain();
     }
 
     /// Closes in order: hands over leadership (for `limits.drain` at most), refuses new requests,
@@ -350,6 +358,6 @@ public final class Quorate implements Cluster, AutoCloseable {
     /// for running bodies and callbacks of requests, for 10 seconds in all.
     @Override
     public void close() {
-        node.close();
+        internal().close();
     }
 }

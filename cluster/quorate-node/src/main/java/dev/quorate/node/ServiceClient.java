@@ -77,7 +77,7 @@ public final class ServiceClient<C, Q extends @Nullable Object, A extends @Nulla
         this.service = service;
         this.node = node;
         this.session = session;
-        this.limit = limit;
+        this.limit = node.entityClient().node.minDeadline().lengthen(limit);
         requests =
                 new ServiceRequests<C, Q, A>(
                         service,

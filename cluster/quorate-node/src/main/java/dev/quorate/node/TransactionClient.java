@@ -76,8 +76,8 @@ public final class TransactionClient {
         this.kept = kept;
         this.calls = calls;
         this.snapshots = snapshots;
-        this.limit = limit;
-        this.snapshotLimit = snapshotLimit;
+        this.limit = calls.minDeadline().lengthen(limit);
+        this.snapshotLimit = calls.minDeadline().lengthen(snapshotLimit);
     }
 
     /// The same client with another deadline than 5 seconds for a transaction and 30 for a

@@ -137,8 +137,7 @@ public final class JsonSchemas {
         if (type.isAbstract()) {
             JsonTypeInfo tag = bean.getClassAnnotations().get(JsonTypeInfo.class);
             String property = tag == null ? MappingRules.TYPE_PROPERTY : tag.property();
-            return Schema.of(SEVERAL + property + "\"",
-                    alternatives(type, bean));
+            return Schema.of(SEVERAL + property + "\"", alternatives(type, bean));
         }
         AnnotatedMember delegate = bean.findJsonValueAccessor();
         if (delegate != null) {

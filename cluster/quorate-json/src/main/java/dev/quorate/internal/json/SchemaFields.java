@@ -1,9 +1,9 @@
 package dev.quorate.internal.json;
 
 import java.util.List;
-import java.util.TreeMap;
-import java.util.SortedMap;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 
 /// Checks the names of fields that an operator has written, against the [Schema] of a type.
@@ -71,7 +71,8 @@ public final class SchemaFields {
                                         fields.merge(
                                                 inner,
                                                 own,
-                                                (one, other) -> one.equals(other) ? one : ANYTHING));
+                                                (one, other) ->
+                                                        one.equals(other) ? one : ANYTHING));
                     } else if (part.role() == Schema.Role.FIELD) {
                         fields.put(name, part);
                     }

@@ -1,17 +1,12 @@
 package dev.quorate.internal.entity;
 
-import dev.quorate.internal.entity.wire.ExactJson;
 import dev.quorate.entity.EntityHandle;
+import dev.quorate.internal.entity.wire.ExactJson;
 import dev.quorate.types.Bytes;
-import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.util.JsonParserDelegate;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.cfg.JsonNodeFeature;
-import tools.jackson.databind.json.JsonMapper;
 
 /// A change of all stored entities of a type (rules V7 and V8).
 public sealed interface Backfill {
@@ -26,7 +21,6 @@ public sealed interface Backfill {
     /// @param collection empty for the value
     record OfJson(String name, String collection, UnaryOperator<JsonNode> repair)
             implements Backfill {
-        
 
         /// The repaired JSON; the same bytes if nothing changes. It compares texts, because trees
         /// with 1.5 and 1.50 are equal.
@@ -40,7 +34,5 @@ public sealed interface Backfill {
                 throw new IllegalArgumentException("the stored value is no JSON", failure);
             }
         }
-
-        
     }
 }

@@ -123,10 +123,13 @@ public final class AssembledNode implements ServedCluster {
                         parts.serviceBudget()::excess,
                         this::version,
                         () -> view().groupOfVShard(),
-                        parts.boundary().code());
+                        parts.boundary().code(),
+                        parts.minDeadline());
         transactionClient = new TransactionClient(client);
         entities = new EntityClient(this, client, shards.session(), parts.groupZero());
-        queries = new Queries(parts.queries(), transactionClient, new QueryOptions());
+        QueryOptions options = new QueryOptions();
+        options.minDeadline = client.minDeadline();
+        queries = new Queries(parts.queries(), transactionClient, options);
         BudgetGate budget = new BudgetGate(parts.serviceBudget(), shards, gateway.scheduler());
         // the replies of entities reach a listener without code of the application, so without a
         // thread

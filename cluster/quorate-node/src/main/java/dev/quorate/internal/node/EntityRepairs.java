@@ -1,33 +1,33 @@
 package dev.quorate.internal.node;
 
-import tools.jackson.core.JacksonException;
-import dev.quorate.types.Bytes;
-import dev.quorate.internal.json.JsonSchemas;
-import dev.quorate.types.VShardId;
-import dev.quorate.internal.entity.EntityChecks;
-import org.jspecify.annotations.Nullable;
-import dev.quorate.internal.json.SchemaFields;
-import dev.quorate.internal.entity.wire.EntityPage;
-import dev.quorate.internal.node.call.EntityCall;
-import dev.quorate.types.KeySlot;
-import dev.quorate.api.ReadLevel;
-import java.util.function.Function;
-import java.util.concurrent.CompletableFuture;
-import dev.quorate.internal.entity.wire.FieldCondition;
-import java.util.List;
-import dev.quorate.internal.types.ClusterFeature;
-import dev.quorate.internal.json.Schema;
-import dev.quorate.internal.entity.wire.EntityResult;
-import dev.quorate.internal.entity.wire.EntityRequest;
-import dev.quorate.internal.entity.wire.PatchResult;
-import java.util.Objects;
-import dev.quorate.types.VShardSet;
-import dev.quorate.node.Queries;
 import dev.quorate.api.Outcome;
-import java.time.Duration;
-import java.util.stream.IntStream;
+import dev.quorate.api.ReadLevel;
 import dev.quorate.entity.EntityException;
+import dev.quorate.internal.entity.EntityChecks;
+import dev.quorate.internal.entity.wire.EntityPage;
+import dev.quorate.internal.entity.wire.EntityRequest;
+import dev.quorate.internal.entity.wire.EntityResult;
 import dev.quorate.internal.entity.wire.ExactJson;
+import dev.quorate.internal.entity.wire.FieldCondition;
+import dev.quorate.internal.entity.wire.PatchResult;
+import dev.quorate.internal.json.JsonSchemas;
+import dev.quorate.internal.json.Schema;
+import dev.quorate.internal.json.SchemaFields;
+import dev.quorate.internal.node.call.EntityCall;
+import dev.quorate.internal.types.ClusterFeature;
+import dev.quorate.node.Queries;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.KeySlot;
+import dev.quorate.types.VShardId;
+import dev.quorate.types.VShardSet;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 
 /// Lists and patches the entities of one type for an operator (rules V9 and V10). Thread-safe.
 public final class EntityRepairs {
@@ -46,8 +46,8 @@ public final class EntityRepairs {
     public record Edit(String key, String revision, String patch) {}
 
     /// Checks the type.
-///
-/// @throws dev.quorate.entity.EntityException if the node does not host the type
+    ///
+    /// @throws dev.quorate.entity.EntityException if the node does not host the type
     /// @throws IllegalArgumentException if the cluster version is too low
     public EntityRepairs(EntityClient client, String type) {
         this.client = client;
@@ -105,7 +105,9 @@ public final class EntityRepairs {
                 edits,
                 request ->
                         client.session.submit(
-                                KeySlot.vshardOfSlot(request.slot()), request.encode(CALLER), LIMIT));
+                                KeySlot.vshardOfSlot(request.slot()),
+                                request.encode(CALLER),
+                                LIMIT));
     }
 
     private List<PatchResult> send(
@@ -114,7 +116,9 @@ public final class EntityRepairs {
         edits.stream().map(Edit::patch).distinct().forEach(this::requireFields);
         List<CompletableFuture<Outcome>> sent =
                 edits.stream()
-                        .map(one -> new EntityRequest.Patch(type, one.key(), one.revision(), one.patch()))
+                        .map(one ->
+                                new EntityRequest.Patch(
+                                        type, one.key(), one.revision(), one.patch()))
                         .map(sender)
                         .toList();
         return sent.stream().map(outcome -> resultOf(client.await(outcome, LIMIT))).toList();

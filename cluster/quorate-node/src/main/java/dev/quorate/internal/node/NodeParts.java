@@ -12,6 +12,7 @@ import dev.quorate.internal.lane.MetadataWorker;
 import dev.quorate.internal.metadata.NodeBoot;
 import dev.quorate.internal.metadata.Upgrade;
 import dev.quorate.internal.node.boundary.NodeBoundary;
+import dev.quorate.internal.node.call.MinDeadline;
 import dev.quorate.internal.node.call.RolloutGate;
 import dev.quorate.internal.node.config.Settings;
 import dev.quorate.internal.node.coordination.Appliers;
@@ -107,6 +108,7 @@ final class NodeParts {
     private static final long LOOK_NANOS = 5_000_000;
 
     private final long startedNanos = System.nanoTime();
+    private final MinDeadline minDeadline;
     private final NodeBoundary boundary = new NodeBoundary(System::nanoTime);
     private final Health health = new Health();
     private final TurnThread turns = new TurnThread();
@@ -149,6 +151,7 @@ final class NodeParts {
             Subsystems subsystems) {
         this.subsystems = subsystems;
         drain = start.drain();
+        minDeadline = start.minDeadline();
         directory = start.directory();
         adapter = new LinkAdapter(mailbox, traces);
         Begun begun = start.begin(opened.journal(), factory, boundary.code());
@@ -457,12 +460,17 @@ final class NodeParts {
         return host;
     }
 
+    MinDeadline minDeadline() {
+        return minDeadline;
+    }
+
     QueryHost queries() {
         return queries;
     }
 
     private RolloutGate startRolloutGate(StateMachineFactory factory) {
-        RolloutGate upgrade = new RolloutGate(port, boot(), factory, SystemScheduler.INSTANCE);
+        RolloutGate upgrade =
+                new RolloutGate(port, boot(), factory, SystemScheduler.INSTANCE, minDeadline);
         upgrade.start();
         if (!factory.versions().isEmpty()) {
             serviceBudget.start();

@@ -20,6 +20,7 @@ import dev.quorate.internal.metadata.EmptyStandby;
 import dev.quorate.internal.metadata.MetadataCodec;
 import dev.quorate.internal.node.address.Addresses;
 import dev.quorate.internal.node.call.EntityHost;
+import dev.quorate.internal.node.call.MinDeadline;
 import dev.quorate.internal.node.call.ResultLimits;
 import dev.quorate.internal.node.directory.DirectoryMachines;
 import dev.quorate.internal.node.directory.MembershipFile;
@@ -143,6 +144,10 @@ public final class NodeStart {
     /// How long the node may take to hand over its leadership.
     Duration drain() {
         return config.drain();
+    }
+
+    MinDeadline minDeadline() {
+        return new MinDeadline(config.minDeadline());
     }
 
     OpenJournal openJournal() {

@@ -9,6 +9,7 @@ import dev.quorate.internal.metadata.NodeBoot;
 import dev.quorate.internal.node.boundary.NodeBoundary;
 import dev.quorate.internal.node.call.ClientNode;
 import dev.quorate.internal.node.call.EntityHost;
+import dev.quorate.internal.node.call.MinDeadline;
 import dev.quorate.internal.node.call.RemoteParts;
 import dev.quorate.internal.node.call.ResultLimits;
 import dev.quorate.internal.node.call.RolloutGate;
@@ -217,7 +218,8 @@ public final class SteppedNode implements ServedCluster {
     /// Announces this node's services, once, before [#newTransactionClient].
     public RolloutGate startServices(long bootEpoch, StateMachineFactory machines) {
         RolloutGate upgrade =
-                new RolloutGate(zero, new NodeBoot(self, bootEpoch), machines, scheduler);
+                new RolloutGate(
+                        zero, new NodeBoot(self, bootEpoch), machines, scheduler, MinDeadline.NONE);
         upgrade.start();
         this.bootEpoch = bootEpoch;
         versions = upgrade;
@@ -301,7 +303,8 @@ public final class SteppedNode implements ServedCluster {
                 service -> budget == null ? null : budget.excess(service),
                 this::version,
                 () -> view().groupOfVShard(),
-                gateway.boundary().code());
+                gateway.boundary().code(),
+                MinDeadline.NONE);
     }
 
     /// Starts the queries of this node, once.

@@ -15,6 +15,7 @@ import dev.quorate.types.ClusterId;
 import dev.quorate.types.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -433,6 +434,12 @@ public record QuorateConfig(
     /// Longest time for which a request waits for others; zero for never.
     public Duration batchWait() {
         return interval(SettingKey.RAFT_BATCH_WAIT);
+    }
+
+    /// The time to which shorter deadlines are lengthened; zero for none.
+    public Duration minDeadline() {
+        return Collections.min(
+                List.of(interval(SettingKey.LIMITS_MIN_DEADLINE), Duration.ofMinutes(30)));
     }
 
     private Duration interval(SettingKey key) {

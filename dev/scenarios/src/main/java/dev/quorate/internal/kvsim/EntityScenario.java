@@ -1,6 +1,5 @@
 package dev.quorate.internal.kvsim;
 
-import dev.quorate.internal.kvsim.entities.PatchedTickets;
 import dev.quorate.entities.Entities;
 import dev.quorate.internal.backups.export.ChangeSource;
 import dev.quorate.internal.kvsim.cluster.Disaster;
@@ -11,6 +10,7 @@ import dev.quorate.internal.kvsim.entities.EntityClients;
 import dev.quorate.internal.kvsim.entities.EntityWaits;
 import dev.quorate.internal.kvsim.entities.EvolvingEntity;
 import dev.quorate.internal.kvsim.entities.LayoutChanges;
+import dev.quorate.internal.kvsim.entities.PatchedTickets;
 import dev.quorate.internal.kvsim.entities.RecoveredEntities;
 import dev.quorate.internal.kvsim.entities.SimEntities;
 import dev.quorate.internal.sim.Prng;

@@ -65,7 +65,10 @@ final class DeliveryAttempts {
                                 first.owner().name().toByteArray(),
                                 SlotSet.of(slots));
         if (local == null) {
-            return underLocks(tickets, isSlow ? SLOW_DEADLINE : DEADLINE, runs);
+            return underLocks(
+                    tickets,
+                    isSlow ? port.node.minDeadline().lengthen(SLOW_DEADLINE) : DEADLINE,
+                    runs);
         }
         CompletableFuture<MessageDelivery.Result> effect =
                 local.start(

@@ -277,7 +277,8 @@ final class EntityEvaluator implements EffectEvaluator {
                 && timerOf(name) <= nextMicros
                 // that one may have met a lock, and must not be overtaken (rule M4)
                 && (timer.previous() == null || timerOf(timer.previous()) == Cell.NEVER)) {
-            start(timer, name, "the timer of entity " + name.type(), nowNanos + TIMER_LIMIT_NANOS);
+            long limitNanos = handlers.context().get().minDeadline().lengthen(TIMER_LIMIT_NANOS);
+            start(timer, name, "the timer of entity " + name.type(), nowNanos + limitNanos);
         }
     }
 
@@ -365,7 +366,8 @@ final class EntityEvaluator implements EffectEvaluator {
 
     private static boolean runsHandler(EntityRequest request) {
         return request instanceof EntityRequest.Call
-                || request instanceof EntityRequest.Fill || request instanceof EntityRequest.Patch
+                || request instanceof EntityRequest.Fill
+                || request instanceof EntityRequest.Patch
                 || (request instanceof EntityRequest.Outbox outbox && outbox.runsHandler());
     }
 

@@ -1,14 +1,14 @@
 package dev.quorate.internal.entities;
 
-import dev.quorate.internal.entity.wire.EntityResult;
-import dev.quorate.internal.rows.keyspace.EntityName;
-import dev.quorate.internal.rows.keyspace.EntityHead;
 import dev.quorate.api.StateMachine;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.internal.effect.EffectCommands;
 import dev.quorate.internal.entity.EntityType;
 import dev.quorate.internal.entity.wire.EntityRequest;
+import dev.quorate.internal.entity.wire.EntityResult;
 import dev.quorate.internal.read.ExportRequest;
+import dev.quorate.internal.rows.keyspace.EntityHead;
+import dev.quorate.internal.rows.keyspace.EntityName;
 import dev.quorate.internal.rows.keyspace.Keyspace;
 import dev.quorate.internal.rows.machine.RowProgram;
 import dev.quorate.internal.service.DetachedKey;
@@ -50,7 +50,8 @@ final class EntityProgram implements RowProgram {
         EntityRequest request = EntityRequest.decode(command.command());
         if (request instanceof EntityRequest.Delete
                 || request instanceof EntityRequest.Outbox
-                || request instanceof EntityRequest.Fill || request instanceof EntityRequest.Patch
+                || request instanceof EntityRequest.Fill
+                || request instanceof EntityRequest.Patch
                 || request instanceof EntityRequest.Transact) {
             return EffectCommands.STALE;
         }
@@ -76,7 +77,8 @@ final class EntityProgram implements RowProgram {
                     Handlers.unlessUnsupported(
                                     () -> EntityJson.of(entity.get(), show.elementsMax()))
                             .encode();
-            case EntityRequest.Patch patch -> Handlers.unlessUnsupported(() -> dryRun(patch)).encode();
+            case EntityRequest.Patch patch ->
+                    Handlers.unlessUnsupported(() -> dryRun(patch)).encode();
             case EntityRequest.Follow follow ->
                     keys.changes()
                             .ofEntities()

@@ -1,7 +1,7 @@
 package dev.quorate.internal.entities;
 
-import dev.quorate.internal.entity.wire.EntityPage;
 import dev.quorate.entity.EntitySize;
+import dev.quorate.internal.entity.wire.EntityPage;
 import dev.quorate.internal.entity.wire.OutboxItem;
 import dev.quorate.internal.rows.keyspace.EntityName;
 import dev.quorate.internal.views.GroupState;

@@ -1,6 +1,5 @@
 package dev.quorate.internal.entities;
 
-import dev.quorate.internal.entity.wire.PatchResult;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.entity.EntityException;
@@ -14,6 +13,7 @@ import dev.quorate.internal.entity.wire.EntityRequest.Call;
 import dev.quorate.internal.entity.wire.EntityResult;
 import dev.quorate.internal.entity.wire.EventContent;
 import dev.quorate.internal.entity.wire.OutboxReport;
+import dev.quorate.internal.entity.wire.PatchResult;
 import dev.quorate.internal.entity.wire.TimerFailure;
 import dev.quorate.internal.rows.keyspace.Cell;
 import dev.quorate.internal.rows.keyspace.EntityHead;
@@ -198,7 +198,8 @@ final class EntityWrites {
                 handle(name, what, entity -> ((WriteHandle) entity).setJson(patch.next()), micros);
         // the session keeps the reply, so it has none of the values
         return stored instanceof EntityResult.Value
-                ? new EntityResult.Value(new PatchResult(PatchResult.Status.PATCHED, "", List.of()).encode())
+                ? new EntityResult.Value(
+                        new PatchResult(PatchResult.Status.PATCHED, "", List.of()).encode())
                 : stored;
     }
 

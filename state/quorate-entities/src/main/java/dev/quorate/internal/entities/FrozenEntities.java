@@ -1,7 +1,7 @@
 package dev.quorate.internal.entities;
 
-import dev.quorate.internal.entity.wire.EntityPage;
 import dev.quorate.api.MaskedReader;
+import dev.quorate.internal.entity.wire.EntityPage;
 import dev.quorate.internal.entity.wire.EntityRequest;
 import dev.quorate.internal.entity.wire.EntityRequest.Call;
 import dev.quorate.internal.rows.engine.RowOrder;

@@ -233,8 +233,8 @@ record Handlers(
     static EntityException unreadable(UnknownCommand cause) {
         return new EntityException(
                 Kind.UNSTORABLE,
-                "run a program that can read this entity, repair it with backfillJson or `quorate entity --patch`, or remove it"
-                        + " with `quorate entity --delete`: "
+                "run a program that can read this entity, repair it with backfillJson or `quorate"
+                        + " entity --patch`, or remove it with `quorate entity --delete`: "
                         + shortened(String.valueOf(cause.getMessage())),
                 cause);
     }

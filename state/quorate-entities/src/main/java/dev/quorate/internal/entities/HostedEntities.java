@@ -1,6 +1,5 @@
 package dev.quorate.internal.entities;
 
-import dev.quorate.internal.entity.wire.EntityPage;
 import dev.quorate.api.ReserveUser;
 import dev.quorate.api.UnknownCommand;
 import dev.quorate.entity.EntitySize;
@@ -8,6 +7,7 @@ import dev.quorate.entity.Tasks;
 import dev.quorate.internal.backup.ArchiveTick;
 import dev.quorate.internal.boundary.UserCode;
 import dev.quorate.internal.entity.EntityType;
+import dev.quorate.internal.entity.wire.EntityPage;
 import dev.quorate.internal.entity.wire.EntityRequest;
 import dev.quorate.internal.entity.wire.HandlerReport;
 import dev.quorate.internal.entity.wire.OutboxHost;
@@ -341,7 +341,9 @@ public final class HostedEntities implements EntityHost, QueryProvider {
         return switch (request) {
             case EntityRequest.Delete _,
                     EntityRequest.Transact _,
-                    EntityRequest.Outbox _, EntityRequest.Patch _, EntityRequest.Fill _ ->
+                    EntityRequest.Outbox _,
+                    EntityRequest.Patch _,
+                    EntityRequest.Fill _ ->
                     true;
             case EntityRequest.Call call ->
                     node.reportingTo(() -> UserCode.UNREPORTED).of(call).isWrite();
@@ -363,7 +365,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
                                 EntityQueries.EACH,
                                 EntityQueries.SIZES,
                                 EntityQueries.KEYS,
-EntityQueries.PAGES,
+                                EntityQueries.PAGES,
                                 EntityQueries.FAILED_TIMERS,
                                 EntityQueries.KEPT_RESULTS,
                                 EntityQueries.OUTBOX,

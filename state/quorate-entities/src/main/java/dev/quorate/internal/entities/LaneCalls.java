@@ -176,7 +176,7 @@ final class LaneCalls {
                         + Math.clamp(
                                 left.call.deadlineNanos - nowNanos - REPLY_NANOS,
                                 LIMIT_NANOS_MIN,
-                                LIMIT_NANOS_MAX);
+                                handlers.context().get().minDeadline().lengthen(LIMIT_NANOS_MAX));
         left.detached = away;
         detached.add(away);
         node.add(left.call);

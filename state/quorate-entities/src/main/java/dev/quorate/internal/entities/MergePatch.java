@@ -1,23 +1,23 @@
 package dev.quorate.internal.entities;
 
-import dev.quorate.internal.entity.wire.PatchResult.Status;
-import tools.jackson.databind.node.ObjectNode;
-import dev.quorate.types.Bytes;
+import dev.quorate.api.UnknownCommand;
+import dev.quorate.entity.EntityException;
 import dev.quorate.internal.entity.EntityType;
+import dev.quorate.internal.entity.wire.EntityRequest;
+import dev.quorate.internal.entity.wire.ExactJson;
+import dev.quorate.internal.entity.wire.PatchResult;
+import dev.quorate.internal.entity.wire.PatchResult.Status;
+import dev.quorate.internal.json.ReadBack;
+import dev.quorate.internal.rows.keyspace.EntityHead;
+import dev.quorate.types.Bytes;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import dev.quorate.internal.rows.keyspace.EntityHead;
-import java.util.LinkedHashSet;
-import java.util.ArrayList;
-import java.util.List;
-import dev.quorate.api.UnknownCommand;
-import java.util.Set;
-import dev.quorate.internal.entity.wire.EntityRequest;
-import java.util.Objects;
-import dev.quorate.internal.entity.wire.PatchResult;
-import dev.quorate.entity.EntityException;
-import dev.quorate.internal.entity.wire.ExactJson;
-import dev.quorate.internal.json.ReadBack;
+import tools.jackson.databind.node.ObjectNode;
 
 /// A JSON Merge Patch (RFC 7396) on the stored value of one entity (rule V10). The old value is
 /// never decoded, so it may be invalid.
@@ -51,7 +51,10 @@ record MergePatch(PatchResult result, Bytes next) {
             return ended(Status.UNCHANGED, revision, differences);
         }
         Bytes next = ExactJson.write(merged);
-        String fault = old.isBinary() ? "the stored value is no JSON" : faultOf(handlers, type, next, stored);
+        String fault =
+                old.isBinary()
+                        ? "the stored value is no JSON"
+                        : faultOf(handlers, type, next, stored);
         return fault.isEmpty()
                 ? new MergePatch(new PatchResult(Status.PATCHED, revision, differences), next)
                 : ended(Status.INVALID, revision, List.of(Handlers.shortened(fault)));
@@ -81,10 +84,16 @@ record MergePatch(PatchResult result, Bytes next) {
             Set<String> names = new LinkedHashSet<>(old.propertyNames());
             names.addAll(next.propertyNames());
             for (String name : names) {
-                compare(path.isEmpty() ? name : path + "." + name, old.path(name), next.path(name), found);
+                compare(
+                        path.isEmpty() ? name : path + "." + name,
+                        old.path(name),
+                        next.path(name),
+                        found);
             }
         } else if (!textOf(old).equals(textOf(next))) {
-            found.add("%s: %s -> %s".formatted(path.isEmpty() ? "value" : path, shown(old), shown(next)));
+            found.add(
+                    "%s: %s -> %s"
+                            .formatted(path.isEmpty() ? "value" : path, shown(old), shown(next)));
         }
     }
 

@@ -18,6 +18,7 @@ import dev.quorate.internal.entities.DeliveryStep.Probed;
 import dev.quorate.internal.entities.DeliveryStep.Sweep;
 import dev.quorate.internal.entities.DeliveryStep.WakeUp;
 import dev.quorate.internal.entity.wire.Deferral;
+import dev.quorate.internal.node.call.MinDeadline;
 import dev.quorate.internal.rows.keyspace.EntityName;
 import dev.quorate.internal.rows.keyspace.OutboxIndex.Ticket;
 import dev.quorate.types.GroupId;
@@ -69,6 +70,7 @@ final class MessageDispatcher {
 
     private final DeliveryThrottle throttle;
     private final Predicate<GroupId> leads;
+    private final long slowNanos;
 
     /// The route whose last delivery has begun first comes first.
     private final SequencedMap<DeliveryRoute.Key, DeliveryRoute> routes = new LinkedHashMap<>();
@@ -112,7 +114,9 @@ final class MessageDispatcher {
     private record SlowQueue(HandlerState state, long sinceNanos) {}
 
     /// @param leads tickets wait while this node does not lead their group
-    MessageDispatcher(DeliveryThrottle throttle, Predicate<GroupId> leads) {
+    MessageDispatcher(
+            DeliveryThrottle throttle, Predicate<GroupId> leads, MinDeadline minDeadline) {
+        slowNanos = minDeadline.lengthen(DeliveryAttempts.SLOW_DEADLINE).toNanos();
         this.throttle = throttle;
         this.leads = leads;
     }
@@ -176,7 +180,7 @@ final class MessageDispatcher {
                 SlowQueue slow = slowQueues.get(next.name());
                 if (slow != null
                         && slow.state() == HandlerState.RUNNING
-                        && nowNanos - slow.sinceNanos() > DeliveryAttempts.SLOW_DEADLINE.toNanos()
+                        && nowNanos - slow.sinceNanos() > slowNanos
                         && !next.isObsolete()) {
                     all.remove();
                     slowQueues.remove(next.name());

@@ -61,7 +61,8 @@ final class MessageDriver {
         this.port = port;
         scheduler = port.node.scheduler();
         attempts = new DeliveryAttempts(port);
-        dispatcher = new MessageDispatcher(port.shared.throttle(), port::leads);
+        dispatcher =
+                new MessageDispatcher(port.shared.throttle(), port::leads, port.node.minDeadline());
     }
 
     /// Takes a ticket; [#poll] must follow.

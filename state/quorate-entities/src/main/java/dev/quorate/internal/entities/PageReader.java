@@ -1,20 +1,20 @@
 package dev.quorate.internal.entities;
 
-import java.util.List;
-import dev.quorate.types.Bytes;
 import dev.quorate.internal.entity.EntityType;
-import dev.quorate.internal.rows.keyspace.Rows;
-import dev.quorate.internal.rows.machine.FrozenRows;
-import java.util.ArrayList;
-import dev.quorate.internal.rows.keyspace.EntityName;
-import dev.quorate.query.Budget;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
+import dev.quorate.internal.entity.wire.EntityPage;
 import dev.quorate.internal.entity.wire.ExactJson;
 import dev.quorate.internal.rows.engine.RowOrder;
 import dev.quorate.internal.rows.keyspace.EntityHead;
-import dev.quorate.internal.entity.wire.EntityPage;
+import dev.quorate.internal.rows.keyspace.EntityName;
+import dev.quorate.internal.rows.keyspace.Rows;
+import dev.quorate.internal.rows.machine.FrozenRows;
+import dev.quorate.query.Budget;
+import dev.quorate.types.Bytes;
 import dev.quorate.types.VShardSet;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Reads the part of one group for an [EntityPage] (rule V9).
 final class PageReader {
@@ -39,7 +39,9 @@ final class PageReader {
 
     EntityPage read(VShardSet mask) {
         EntityPage.Cursor after = which.after();
-        for (int vshard = mask.next(0); vshard >= 0 && last == null; vshard = mask.next(vshard + 1)) {
+        for (int vshard = mask.next(0);
+                vshard >= 0 && last == null;
+                vshard = mask.next(vshard + 1)) {
             Bytes from =
                     after != null && after.vshard() == vshard
                             ? RowOrder.after(rowOf(vshard, after.key()))
@@ -66,7 +68,9 @@ final class PageReader {
             found.add(new EntityPage.Listed(key, value));
             bytes += value.length();
         }
-        if (++examined == EXAMINED_MAX || found.size() == which.limit() || bytes >= EntityPage.BYTES_MAX) {
+        if (++examined == EXAMINED_MAX
+                || found.size() == which.limit()
+                || bytes >= EntityPage.BYTES_MAX) {
             last = EntityPage.Cursor.of(key);
         }
         return last == null;

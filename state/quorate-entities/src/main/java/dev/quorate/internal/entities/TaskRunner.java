@@ -22,6 +22,7 @@ import dev.quorate.internal.entities.TaskStep.Surroundings;
 import dev.quorate.internal.entities.TaskStep.Sweep;
 import dev.quorate.internal.entity.TaskDefinition;
 import dev.quorate.internal.metadata.TaskPause;
+import dev.quorate.internal.node.call.MinDeadline;
 import dev.quorate.internal.rows.keyspace.OutboxIndex.Ticket;
 import dev.quorate.node.ClusterView;
 import dev.quorate.types.GroupId;
@@ -94,6 +95,11 @@ final class TaskRunner {
 
     /// Its methods are called under the lock.
     private final class Node implements Surroundings {
+        @Override
+        public MinDeadline minDeadline() {
+            return port.node.minDeadline();
+        }
+
         @Override
         public NodeId self() {
             return port.node.id();

@@ -402,7 +402,7 @@ final class TaskScheduler {
             if (node.isClosed()) { // S11
                 interrupt(one, State.CLOSED);
             } else if (nowNanos - statusOf(one).sinceNanos()
-                    >= one.definition.timeout().toNanos()) {
+                    >= node.minDeadline().lengthen(one.definition.timeout().toNanos())) {
                 interrupt(one, State.INTERRUPTED);
             }
         }

@@ -1,6 +1,7 @@
 package dev.quorate.internal.entities;
 
 import dev.quorate.internal.entity.TaskDefinition;
+import dev.quorate.internal.node.call.MinDeadline;
 import dev.quorate.internal.rows.keyspace.OutboxIndex.Ticket;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
@@ -16,6 +17,11 @@ final class TaskStep {
     /// What the scheduler reads of its node and cluster. No method blocks.
     interface Surroundings {
         NodeId self();
+
+        /// Lengthens the timeouts of attempts.
+        default MinDeadline minDeadline() {
+            return MinDeadline.NONE;
+        }
 
         /// Identifies this run of the node.
         long process();

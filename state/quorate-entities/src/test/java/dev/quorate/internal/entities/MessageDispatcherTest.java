@@ -17,6 +17,7 @@ import dev.quorate.internal.entities.DeliveryStep.Probe;
 import dev.quorate.internal.entities.DeliveryStep.Probed;
 import dev.quorate.internal.entity.wire.Deferral;
 import dev.quorate.internal.entity.wire.EntityRequest;
+import dev.quorate.internal.node.call.MinDeadline;
 import dev.quorate.internal.rows.keyspace.EntityName;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -40,7 +41,7 @@ class MessageDispatcherTest {
                     /* isResult= */ false);
 
     private final MessageDispatcher dispatcher =
-            new MessageDispatcher(new DeliveryThrottle(), _ -> true);
+            new MessageDispatcher(new DeliveryThrottle(), _ -> true, MinDeadline.NONE);
     private final EntityMachine machine =
             Entities.of(Entity.of("box", 0L)).inMemory().open(new GroupId(1));
     private final OutboxRows rows =

@@ -1,17 +1,17 @@
 package dev.quorate.internal.entity.wire;
 
-import dev.quorate.types.Bytes;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import dev.quorate.query.Formats;
 import dev.quorate.service.Codec;
+import dev.quorate.types.Bytes;
+import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.KeySlot;
 import java.util.ArrayList;
-import java.util.stream.Stream;
 import java.util.List;
-import dev.quorate.query.Formats;
 import java.util.NavigableMap;
-import dev.quorate.types.BytesReader;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Some entities of a type, sorted by vShard and key (rule V9).
 ///
@@ -25,7 +25,8 @@ public record EntityPage(List<Listed> entities, @Nullable Cursor last) {
     public static final Codec<EntityPage> CODEC =
             Formats.of(
                     (out, page) -> {
-                        Formats.writeAll(out, page.entities, one -> out.text(one.key).bytes(one.value));
+                        Formats.writeAll(
+                                out, page.entities, one -> out.text(one.key).bytes(one.value));
                         Cursor.write(out, page.last);
                     },
                     in ->
@@ -66,7 +67,11 @@ public record EntityPage(List<Listed> entities, @Nullable Cursor last) {
     /// @param after null for the first page
     /// @param limit of its entities
     public record Selection(
-            String type, String prefix, List<FieldCondition> where, @Nullable Cursor after, int limit) {
+            String type,
+            String prefix,
+            List<FieldCondition> where,
+            @Nullable Cursor after,
+            int limit) {
         public static final Codec<Selection> CODEC =
                 Formats.of(
                         (out, which) -> {

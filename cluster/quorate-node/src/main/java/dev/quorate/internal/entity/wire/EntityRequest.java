@@ -209,7 +209,7 @@ public sealed interface EntityRequest {
             }
             case Fill fill -> out.u8(8).text(fill.backfill());
             case Patch patch -> out.u8(9).text(patch.revision()).text(patch.patch());
-case Transact transact -> out.u8(6).i64(transact.number());
+            case Transact transact -> out.u8(6).i64(transact.number());
             case Outbox outbox ->
                     out.u8(5)
                             .text(outbox.id())
@@ -274,7 +274,7 @@ case Transact transact -> out.u8(6).i64(transact.number());
                     case 6 -> new Transact(key, in.i64());
                     case CALLER -> throw new MalformedBytes("a request has two callers");
                     case 8 -> new Fill(type, key, in.text());
-case 9 -> new Patch(type, key, in.text(), in.text());
+                    case 9 -> new Patch(type, key, in.text(), in.text());
                     default ->
                             new Outbox(
                                     type,

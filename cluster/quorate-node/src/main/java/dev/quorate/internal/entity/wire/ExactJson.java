@@ -1,13 +1,13 @@
 package dev.quorate.internal.entity.wire;
 
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.cfg.JsonNodeFeature;
-import tools.jackson.core.util.JsonParserDelegate;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JacksonException;
 import dev.quorate.types.Bytes;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.util.JsonParserDelegate;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Trees of stored JSON, whose numbers keep all their digits.
 public final class ExactJson {

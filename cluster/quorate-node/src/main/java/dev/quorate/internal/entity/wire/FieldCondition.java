@@ -1,15 +1,16 @@
 package dev.quorate.internal.entity.wire;
 
 import java.math.BigDecimal;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /// A condition on a field of an entity's JSON, such as `owner.name=Ada` or `state!=closed`. A
 /// missing field counts as null, and a list has the values of all its elements.
 public record FieldCondition(List<String> path, boolean isNegated, String value) {
-    private static final Pattern SYNTAX = Pattern.compile("([^=]*[^=!<>\\s])(!?)=(.*)", Pattern.DOTALL);
+    private static final Pattern SYNTAX =
+            Pattern.compile("([^=]*[^=!<>\\s])(!?)=(.*)", Pattern.DOTALL);
 
     /// Parses a condition.
     ///
@@ -22,7 +23,9 @@ public record FieldCondition(List<String> path, boolean isNegated, String value)
                             .formatted(text));
         }
         return new FieldCondition(
-                List.of(parts.group(1).split("\\.", -1)), !parts.group(2).isEmpty(), parts.group(3));
+                List.of(parts.group(1).split("\\.", -1)),
+                !parts.group(2).isEmpty(),
+                parts.group(3));
     }
 
     public boolean holdsFor(JsonNode entity) {
@@ -40,7 +43,9 @@ public record FieldCondition(List<String> path, boolean isNegated, String value)
             return isNumber(json.decimalValue());
         }
         return value.equals(
-                json.isMissingNode() ? "null" : json.isString() ? json.asString() : json.toString());
+                json.isMissingNode()
+                        ? "null"
+                        : json.isString() ? json.asString() : json.toString());
     }
 
     private boolean isNumber(BigDecimal number) {

@@ -1,12 +1,12 @@
 package dev.quorate.internal.entity.wire;
 
-import java.util.List;
-import dev.quorate.types.BytesWriter;
-import java.util.HexFormat;
-import dev.quorate.query.Formats;
 import dev.quorate.internal.types.Hash64;
+import dev.quorate.query.Formats;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
+import dev.quorate.types.BytesWriter;
+import java.util.HexFormat;
+import java.util.List;
 
 /// What a patch does, or would do, to one entity (rule V10).
 ///
@@ -39,6 +39,8 @@ public record PatchResult(Status status, String revision, List<String> details) 
     public static PatchResult decode(Bytes encoded) {
         BytesReader in = new BytesReader(encoded);
         return new PatchResult(
-                in.choice(List.of(Status.values())), in.text(), Formats.readAll(in, BytesReader::text));
+                in.choice(List.of(Status.values())),
+                in.text(),
+                Formats.readAll(in, BytesReader::text));
     }
 }

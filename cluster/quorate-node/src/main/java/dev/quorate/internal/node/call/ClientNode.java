@@ -41,7 +41,8 @@ public record ClientNode(
         Function<String, ServiceBudget.@Nullable Excess> excess,
         IntSupplier clusterVersion,
         Supplier<List<GroupId>> owners,
-        UserCode code) {
+        UserCode code,
+        MinDeadline minDeadline) {
     /// The versions of services that requests may use ([dev.quorate.service.Since]).
     public interface Versions {
         /// For clusters whose nodes all run the same program.

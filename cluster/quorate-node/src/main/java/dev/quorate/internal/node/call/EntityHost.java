@@ -1,12 +1,12 @@
 package dev.quorate.internal.node.call;
 
-import dev.quorate.internal.entity.wire.EntityPage;
 import dev.quorate.api.Outcome;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.entity.EntitySize;
 import dev.quorate.entity.Tasks;
 import dev.quorate.internal.boundary.UserCode;
 import dev.quorate.internal.entity.EntityType;
+import dev.quorate.internal.entity.wire.EntityPage;
 import dev.quorate.internal.entity.wire.EntityRequest;
 import dev.quorate.internal.entity.wire.EntityResult;
 import dev.quorate.internal.entity.wire.HandlerReport;

@@ -63,6 +63,11 @@ public interface HandlerContext {
         return false;
     }
 
+    /// Lengthens the time that handlers get.
+    default MinDeadline minDeadline() {
+        return MinDeadline.NONE;
+    }
+
     /// Whether the free space of this node's disk is below its reserve.
     default boolean isDiskLow() {
         return false;

@@ -72,6 +72,7 @@ public final class RolloutGate implements ClientNode.Versions {
     private final GroupZero zero;
     private final NodeBoot self;
     private final Scheduler scheduler;
+    private final MinDeadline minDeadline;
     private final TreeMap<String, Integer> hosted;
     private final boolean hostsServices;
 
@@ -117,7 +118,12 @@ public final class RolloutGate implements ClientNode.Versions {
             Runnable reject) {}
 
     public RolloutGate(
-            GroupZero zero, NodeBoot self, StateMachineFactory factory, Scheduler scheduler) {
+            GroupZero zero,
+            NodeBoot self,
+            StateMachineFactory factory,
+            Scheduler scheduler,
+            MinDeadline minDeadline) {
+        this.minDeadline = minDeadline;
         this.zero = zero;
         this.self = self;
         this.scheduler = scheduler;
@@ -160,6 +166,11 @@ public final class RolloutGate implements ClientNode.Versions {
                 writtenWhileRetiring.add(type);
             }
             return isRetiring || shapeRefusal == null;
+        }
+
+        @Override
+        public MinDeadline minDeadline() {
+            return minDeadline;
         }
 
         @Override

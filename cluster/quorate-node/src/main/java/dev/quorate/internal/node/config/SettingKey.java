@@ -176,6 +176,12 @@ public enum SettingKey {
             SettingType.COUNT,
             "100000",
             "maximum number of client requests in progress"),
+    LIMITS_MIN_DEADLINE(
+            "limits.min-deadline",
+            SettingType.INTERVAL,
+            "off",
+            "for a debugger: lengthens all shorter deadlines of this node's entities, transactions,"
+                    + " services, queries, timers, messages and tasks; at most 30m counts"),
     LIMITS_LEADER_WAIT(
             "limits.leader-wait",
             SettingType.DURATION,

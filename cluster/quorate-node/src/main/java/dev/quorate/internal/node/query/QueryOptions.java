@@ -2,6 +2,7 @@ package dev.quorate.internal.node.query;
 
 import dev.quorate.api.ReadLevel;
 import dev.quorate.internal.gather.QueryRequest;
+import dev.quorate.internal.node.call.MinDeadline;
 import dev.quorate.query.Receipt;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.GroupId;
@@ -28,6 +29,7 @@ public final class QueryOptions {
     public record AtSnapshot(long views, List<GroupId> owners, Runnable requireOpen) {}
 
     public @Nullable Duration deadline;
+    public MinDeadline minDeadline = MinDeadline.NONE;
     public VShardSet vshards = VShardSet.ALL;
     public ReadLevel level = ReadLevel.LINEARIZABLE;
     public List<Receipt> notBefore = List.of();
@@ -60,6 +62,7 @@ public final class QueryOptions {
     public QueryOptions with(Consumer<QueryOptions> change) {
         QueryOptions copy = new QueryOptions();
         copy.deadline = deadline;
+        copy.minDeadline = minDeadline;
         copy.vshards = vshards;
         copy.level = level;
         copy.notBefore = notBefore;

@@ -1,9 +1,10 @@
 package dev.quorate.internal.entity.wire;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 class FieldConditionTest {
@@ -14,13 +15,28 @@ class FieldConditionTest {
                     """);
 
     @ParameterizedTest
-    @ValueSource(strings = {"n=1.5", "text=a=b", "done=false", "tags=y", "parts.id=1", "none=null", "missing.too=null", "tags!=z", "n!=x"})
+    @ValueSource(
+            strings = {
+                "n=1.5",
+                "text=a=b",
+                "done=false",
+                "tags=y",
+                "parts.id=1",
+                "none=null",
+                "missing.too=null",
+                "tags!=z",
+                "n!=x"
+            })
     void aConditionHoldsAndItsOppositeDoesNot(String text) {
         FieldCondition condition = FieldCondition.parse(text);
 
         assertThat(condition).hasToString(text);
         assertThat(condition.holdsFor(TICKET)).isTrue();
-        assertThat(new FieldCondition(condition.path(), !condition.isNegated(), condition.value()).holdsFor(TICKET)).isFalse();
+        assertThat(
+                        new FieldCondition(
+                                        condition.path(), !condition.isNegated(), condition.value())
+                                .holdsFor(TICKET))
+                .isFalse();
     }
 
     @ParameterizedTest

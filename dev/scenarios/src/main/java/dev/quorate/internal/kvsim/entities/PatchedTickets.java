@@ -1,21 +1,21 @@
 package dev.quorate.internal.kvsim.entities;
 
-import dev.quorate.message.Write;
-import java.util.TreeMap;
-import dev.quorate.internal.kvsim.StoreScenario;
+import dev.quorate.entities.Entities;
+import dev.quorate.entity.Entity;
 import dev.quorate.internal.entity.wire.EntityPage;
-import dev.quorate.internal.sim.SimCluster;
-import java.util.ArrayList;
-import dev.quorate.kvsim.EntitySimulation;
-import java.util.Map;
+import dev.quorate.internal.entity.wire.PatchResult;
+import dev.quorate.internal.kvsim.StoreScenario;
 import dev.quorate.internal.kvsim.redis.CrossSlotMix;
+import dev.quorate.internal.node.EntityRepairs;
+import dev.quorate.internal.sim.SimCluster;
+import dev.quorate.kvsim.EntitySimulation;
+import dev.quorate.message.Write;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import dev.quorate.entity.Entity;
-import java.util.List;
-import dev.quorate.internal.node.EntityRepairs;
-import dev.quorate.internal.entity.wire.PatchResult;
-import dev.quorate.entities.Entities;
 
 /// An operator lists and patches entities beside their writers, under faults and moves (rules V9
 /// and V10).
@@ -94,7 +94,9 @@ public final class PatchedTickets {
                 list(List.of("hasOwner=false")).stream()
                         .map(one ->
                                 new EntityRepairs.Edit(
-                                        one.key(), PatchResult.revisionOf(one.value()), "{\"state\":\"closed\"}"))
+                                        one.key(),
+                                        PatchResult.revisionOf(one.value()),
+                                        "{\"state\":\"closed\"}"))
                         .toList();
         var _ = onAnyNode(repairs -> repairs.plan(patches));
         onAnyNode(repairs -> repairs.apply(patches))
@@ -106,7 +108,9 @@ public final class PatchedTickets {
         EntityPage.Cursor after = null;
         do {
             EntityPage.Cursor from = after;
-            EntityPage page = onAnyNode(repairs -> repairs.list("", where, from, 2 + program.random.nextInt(8)));
+            EntityPage page =
+                    onAnyNode(repairs ->
+                            repairs.list("", where, from, 2 + program.random.nextInt(8)));
             found.addAll(page.entities());
             after = page.last();
         } while (after != null);
@@ -114,7 +118,8 @@ public final class PatchedTickets {
     }
 
     private <R> R onAnyNode(Function<EntityRepairs, R> call) {
-        return program.call(false, node -> call.apply(new EntityRepairs(node.entities(), TICKET.name())));
+        return program.call(
+                false, node -> call.apply(new EntityRepairs(node.entities(), TICKET.name())));
     }
 
     private void require(boolean holds, String otherwise) {

@@ -138,8 +138,7 @@ public final class EditedItems {
     /// A score depends only on how many rows pass the filter, and how many of those have the word.
     private String keyOf(Hit hit, Map<String, Item> own, String word) {
         long matches = own.values().stream().filter(item -> item.notes().equals(word)).count();
-        double known =
-                scores.computeIfAbsent(matches + " of " + own.size(), _ -> hit.score());
+        double known = scores.computeIfAbsent(matches + " of " + own.size(), _ -> hit.score());
         if (Math.abs(known - hit.score()) > 1e-4) {
             throw program.cluster.unsafe("a search gives " + hit + ", and once gave " + known);
         }

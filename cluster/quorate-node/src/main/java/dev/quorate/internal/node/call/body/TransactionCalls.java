@@ -12,6 +12,7 @@ import dev.quorate.internal.node.call.BodyScope;
 import dev.quorate.internal.node.call.ClientNode;
 import dev.quorate.internal.node.call.EntityHost;
 import dev.quorate.internal.node.call.InactiveVersion;
+import dev.quorate.internal.node.call.MinDeadline;
 import dev.quorate.internal.node.transaction.SlotAccess;
 import dev.quorate.internal.node.transaction.TransactionJob;
 import dev.quorate.internal.service.ServiceAnswer;
@@ -89,6 +90,11 @@ public final class TransactionCalls {
                     case EntityHost host -> List.copyOf(host.types().keySet());
                     default -> List.of();
                 };
+    }
+
+    /// That of the node.
+    public MinDeadline minDeadline() {
+        return node.minDeadline();
     }
 
     /// See [dev.quorate.node.TransactionClient#transact].

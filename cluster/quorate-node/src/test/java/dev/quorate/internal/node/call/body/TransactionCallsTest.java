@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.api.NotYet;
 import dev.quorate.internal.boundary.UserCode;
 import dev.quorate.internal.node.call.ClientNode;
+import dev.quorate.internal.node.call.MinDeadline;
 import dev.quorate.internal.node.call.view.SnapshotPace;
 import dev.quorate.internal.node.call.view.SnapshotQueue;
 import dev.quorate.internal.node.runtime.SystemScheduler;
@@ -303,7 +304,8 @@ class TransactionCallsTest {
                         _ -> null,
                         () -> ClusterVersion.LATEST,
                         () -> node.view().groupOfVShard(),
-                        UserCode.UNREPORTED));
+                        UserCode.UNREPORTED,
+                        MinDeadline.NONE));
     }
 
     @Test

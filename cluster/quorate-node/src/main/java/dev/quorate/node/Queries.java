@@ -250,7 +250,9 @@ public final class Queries {
         }
         CompletableFuture<P> result = new CompletableFuture<>();
         try {
-            RunningQuery query = begin(operation.name(), deadlineNanos(Shards.DEFAULT_DEADLINE));
+            requireMayRead();
+            RunningQuery query =
+                    beginCall(operation.name(), deadlineNanos(Shards.DEFAULT_DEADLINE));
             var _ = result.whenComplete((_, _) -> query.close());
             var _ =
                     query.scatter(query.named(operation, request))
@@ -554,7 +556,8 @@ public final class Queries {
     /// Begins a query that reads vShards.
     private RunningQuery begin(String name, long deadlineNanos) {
         requireMayRead();
-        return beginCall(name, deadlineNanos);
+        requireSnapshot();
+        return host.beginInTurn(name, options, deadlineNanos);
     }
 
     private void requireMayRead() {

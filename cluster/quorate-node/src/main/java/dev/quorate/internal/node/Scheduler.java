@@ -51,6 +51,11 @@ public interface Scheduler {
         spawn(operation);
     }
 
+    /// The caller whose operation this thread runs; 0 for none.
+    default long currentCaller() {
+        return 0;
+    }
+
     /// Spawns an application's code; operations of different callers take turns at the CPUs.
     default void spawnPreemptible(long caller, Runnable operation) {
         spawnPreemptible(operation);

@@ -63,9 +63,8 @@ public final class RemoteData {
 
     /// The reply of a procedure.
     ///
-    /// @param key its first key; empty if it declares none
-    /// @param isRouted whether such calls should go to the leader of that key, and not to one node
-    public record Called(Bytes reply, String key, boolean isRouted) {}
+    /// @param key whose leader should have got the call; empty if a client should keep to one node
+    public record Called(Bytes reply, String key) {}
 
     RemoteData(RemoteParts parts) {
         cluster = parts.cluster();
@@ -167,6 +166,7 @@ public final class RemoteData {
             List<RemoteMessage> messages,
             WriteId id,
             @Nullable IdempotencyKey idempotencyKey,
+            boolean yields,
             Duration limit) {
         return guarded(() -> {
             if (messages.isEmpty() || messages.size() > BATCH_MAX) {
@@ -178,7 +178,7 @@ public final class RemoteData {
                     messages.stream().map(RemoteMessage::key).distinct().toList(),
                     messages.stream().map(one -> targetOf(one.type()).inTransaction(one)).toList(),
                     new RemoteTransactions.Identity(
-                            checked(id), idempotencyKey, () -> digestOf(messages)),
+                            checked(id), idempotencyKey, () -> digestOf(messages), yields),
                     limit);
         });
     }
@@ -199,8 +199,10 @@ public final class RemoteData {
             Bytes json,
             WriteId id,
             @Nullable IdempotencyKey idempotencyKey,
+            boolean yields,
             Duration limit) {
-        return guarded(() -> transactions.call(name, json, checked(id), idempotencyKey, limit));
+        return guarded(
+                () -> transactions.call(name, json, checked(id), idempotencyKey, yields, limit));
     }
 
     /// `Q.CHANGES`.

@@ -27,6 +27,9 @@ public final class RemoteError extends RuntimeException {
         REFUSED,
         /// Not applied; a retry may succeed.
         TRYAGAIN,
+        /// Not applied, because the client has many calls with one of its keys here. The message
+        /// identifies that key.
+        BACKLOG,
         /// It may have been applied, or may still be.
         UNKNOWN,
         /// Not applied, because a quota is used up.

@@ -29,6 +29,7 @@ import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.KeySlot;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -86,7 +87,12 @@ final class RemoteTransactions {
     ///
     /// @param idempotencyKey null if the client has none
     /// @param digest of the messages, for that key
-    record Identity(WriteId id, @Nullable IdempotencyKey idempotencyKey, LongSupplier digest) {}
+    /// @param yields whether the client would rather wait itself, if a key has a backlog
+    record Identity(
+            WriteId id,
+            @Nullable IdempotencyKey idempotencyKey,
+            LongSupplier digest,
+            boolean yields) {}
 
     RemoteTransactions(
             ClientNode node,
@@ -115,7 +121,8 @@ final class RemoteTransactions {
                 starts,
                 () ->
                         inTurn(
-                                callerOf(id.id(), "batch"),
+                                id,
+                                "batch",
                                 keys,
                                 () -> transact("batch", id, keys, body, node.until(endNanos))));
     }
@@ -125,6 +132,7 @@ final class RemoteTransactions {
             Bytes json,
             WriteId id,
             @Nullable IdempotencyKey idempotencyKey,
+            boolean yields,
             Duration limit) {
         Map<String, Procedure> registered = procedures.get();
         Procedure procedure = registered.get(name);
@@ -145,7 +153,8 @@ final class RemoteTransactions {
                                 Hash64.of(
                                         procedure
                                                 .stored()
-                                                .sorted(procedure.stored().encode(message))));
+                                                .sorted(procedure.stored().encode(message))),
+                        yields);
         String scope = "call " + name;
         return switch (procedure.body()) {
             case Procedure.Transacts(var keysOf, var code) ->
@@ -175,7 +184,8 @@ final class RemoteTransactions {
                 () -> {
                     List<String> keys = keysOf.get();
                     return inTurn(
-                                    callerOf(identity.id(), scope),
+                                    identity,
+                                    scope,
                                     keys,
                                     () ->
                                             transact(
@@ -187,8 +197,7 @@ final class RemoteTransactions {
                             .thenApply(reply ->
                                     new RemoteData.Called(
                                             reply.getFirst(),
-                                            keys.getFirst(),
-                                            !profileOf(scope).isContended()));
+                                            profileOf(scope).isContended() ? "" : keys.getFirst()));
                 });
     }
 
@@ -203,10 +212,9 @@ final class RemoteTransactions {
                                 RemoteError.Code.TRYAGAIN,
                                 "earlier calls of this client have used up its deadline");
                     }
-                    return CompletableFuture.completedFuture(
-                            new RemoteData.Called(body.get(), "", /* isRouted= */ false));
+                    return CompletableFuture.completedFuture(new RemoteData.Called(body.get(), ""));
                 };
-        return inWindow(queries, caller, "", () -> spawn(threads, run));
+        return inWindow(queries, caller, List.of(), /* yields= */ false, () -> spawn(threads, run));
     }
 
     /// Each procedure of a client takes turns as a caller of its own (rule G1).
@@ -307,23 +315,33 @@ final class RemoteTransactions {
 
     /// @param start does not block
     private <T> CompletableFuture<T> inTurn(
-            String caller, List<String> keys, Supplier<CompletableFuture<T>> start) {
-        return inWindow(transactions, caller, keys.isEmpty() ? "" : keys.getFirst(), start);
+            Identity identity,
+            String scope,
+            List<String> keys,
+            Supplier<CompletableFuture<T>> start) {
+        return inWindow(
+                transactions, callerOf(identity.id(), scope), keys, identity.yields(), start);
     }
 
     private <T> CompletableFuture<T> inWindow(
             SenderWindows windows,
             String sender,
-            String key,
+            List<String> keys,
+            boolean yields,
             Supplier<CompletableFuture<T>> start) {
         CompletableFuture<T> result = new CompletableFuture<>();
         windows.submit(
-                sender,
-                key,
-                () -> {
-                    GivingUp.relay(started(start), result);
-                    return result;
-                });
+                        sender,
+                        keys,
+                        yields,
+                        () -> {
+                            GivingUp.relay(started(start), result);
+                            return result;
+                        })
+                .map(busy -> HexFormat.of().toHexDigits(Hash64.of(Bytes.utf8(busy))))
+                .ifPresent(id ->
+                        result.completeExceptionally(
+                                new RemoteError(RemoteError.Code.BACKLOG, id)));
         return result;
     }
 

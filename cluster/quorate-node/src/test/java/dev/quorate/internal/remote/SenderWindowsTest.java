@@ -56,13 +56,15 @@ class SenderWindowsTest {
     private void submit(String sender, int count) {
         for (int i = 0; i < count; i++) {
             CompletableFuture<Boolean> end = new CompletableFuture<>();
-            windows.submit(
-                    sender,
-                    "hot",
-                    () -> {
-                        started.add(end);
-                        return end;
-                    });
+            var _ =
+                    windows.submit(
+                            sender,
+                            List.of("from " + i, "hot"),
+                            /* yields= */ false,
+                            () -> {
+                                started.add(end);
+                                return end;
+                            });
         }
     }
 
@@ -81,18 +83,34 @@ class SenderWindowsTest {
     void anotherKeyOvertakesTheBacklogOfOne() {
         submit("burst", 4 * RUNNING_MAX);
         CompletableFuture<Boolean> other = new CompletableFuture<>();
-        windows.submit(
-                "burst",
-                "other",
-                () -> {
-                    started.add(other);
-                    return other;
-                });
+        var _ =
+                windows.submit(
+                        "burst",
+                        List.of("other"),
+                        /* yields= */ true,
+                        () -> {
+                            started.add(other);
+                            return other;
+                        });
 
         started.get(0).complete(true);
         started.get(1).complete(true);
 
         assertThat(started).hasSize(RUNNING_MAX + 2).last().isSameAs(other);
+    }
+
+    @Test
+    void aCallYieldsWhileAnyOfItsKeysHasABacklog() {
+        submit("burst", SenderWindows.BACKLOG_MIN);
+        List<String> keys = List.of("new", "hot");
+
+        assertThat(windows.submit("burst", keys, /* yields= */ true, CompletableFuture::new))
+                .contains("hot");
+        assertThat(windows.submit("other", keys, /* yields= */ true, CompletableFuture::new))
+                .isEmpty();
+        started.getFirst().complete(true);
+        assertThat(windows.submit("burst", keys, /* yields= */ true, CompletableFuture::new))
+                .isEmpty();
     }
 
     @Test

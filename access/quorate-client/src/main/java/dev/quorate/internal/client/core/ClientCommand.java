@@ -65,6 +65,10 @@ public record ClientCommand(Kind kind, @Nullable String key, List<String> words)
         return isWrite() || words.get(0).equals("Q.READ");
     }
 
+    boolean isTransaction() {
+        return words.get(0).equals("Q.CALL") || words.get(0).equals("Q.BATCH");
+    }
+
     /// The type or procedure whose handler it runs; empty for none.
     String subject() {
         return runsHandler() && words.size() > 1 ? words.get(1) : "";

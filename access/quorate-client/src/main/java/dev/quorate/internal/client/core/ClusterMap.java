@@ -58,6 +58,11 @@ final class ClusterMap {
         return info.at(0).number() >= PROTOCOL;
     }
 
+    /// Whether a reply is from a node that has the option `YIELD`.
+    static boolean hasYield(RespValue info) {
+        return info.at(0).number() >= 3;
+    }
+
     /// Whether a reply is from a cluster that nothing has used yet. It may be about to become a
     /// standby.
     static boolean isOfNewCluster(RespValue info) {

@@ -15,12 +15,15 @@ final class KeyWindows {
     /// Reads may wait for a change.
     static final int READS_MAX = 4_096;
 
+    /// Of the transactions that a node has refused for the backlog of one key.
+    static final int YIELDED_MAX = 128;
+
     private static final int MESSAGE_AT = 3;
 
     private final Map<Target, Window> windows = new HashMap<>();
 
     /// @param message of a read; empty for writes
-    private record Target(String subject, String key, String message) {}
+    private record Target(String subject, String key, String message, int runningMax) {}
 
     /// The writes to one key, or its reads with one message.
     final class Window {
@@ -32,14 +35,9 @@ final class KeyWindows {
             this.target = target;
         }
 
-        /// Whether it holds calls whose keys were not known when they began.
-        boolean isOfUnknownKeys() {
-            return target.key().isEmpty();
-        }
-
         /// Runs `start` now, or when the call has its turn.
         void enter(Runnable start) {
-            if (running < (target.message().isEmpty() ? WRITES_MAX : READS_MAX)) {
+            if (running < target.runningMax()) {
                 running++;
                 start.run();
             } else {
@@ -61,13 +59,21 @@ final class KeyWindows {
     }
 
     /// The window that a command must enter at once; null if it needs none.
-    ///
-    /// @param key see [ProcedureRoutes#keyOf]
-    @Nullable Window of(ClientCommand command, @Nullable String key) {
+    @Nullable Window of(ClientCommand command) {
+        String key = command.key();
         if (key == null || !command.runsHandler()) {
             return null;
         }
         String message = command.isWrite() ? "" : command.words().get(MESSAGE_AT);
-        return windows.computeIfAbsent(new Target(command.subject(), key, message), Window::new);
+        int runningMax = command.isWrite() ? WRITES_MAX : READS_MAX;
+        return windows.computeIfAbsent(
+                new Target(command.subject(), key, message, runningMax), Window::new);
+    }
+
+    /// The window of a transaction that has yielded. Only a node knows the keys of a procedure, and
+    /// which of them is busy.
+    Window ofBacklog(ClientCommand command, String backlog) {
+        return windows.computeIfAbsent(
+                new Target(command.subject(), backlog, "", YIELDED_MAX), Window::new);
     }
 }

@@ -30,6 +30,9 @@ final class NodeConnection {
     /// When bytes last arrived, or a wait for them began.
     long heardNanos;
 
+    /// Whether its node has the option `YIELD`.
+    boolean hasYield;
+
     /// Whether a probe was sent since then.
     boolean isProbed;
 

@@ -308,6 +308,7 @@ final class NodeConnections {
             drop(connection, "TRYAGAIN", TOO_OLD, /* isFinal= */ false);
             return;
         }
+        connection.hasYield = ClusterMap.hasYield(info);
         boolean isBetter =
                 isComparing
                         && !ClusterMap.isOfNewCluster(info)

@@ -1,17 +1,14 @@
 package dev.quorate.internal.client.core;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Guesses the first key of a procedure from its message, so that the call goes to that key's
-/// leader (ADR 104), and waits only behind the calls of that key. Now and then a node names the key
-/// of a call; the value of the message that occurs in it gives the rule for later calls. A wrong
-/// guess costs only time.
+/// leader (ADR 104). Now and then a node names the key of a call; the value of the message that
+/// occurs in it gives the rule for later calls. A wrong guess costs only time.
 final class ProcedureRoutes {
     private static final long REFRESH_NANOS = ClientTime.SECOND_NANOS;
 
@@ -25,9 +22,6 @@ final class ProcedureRoutes {
     private final Map<String, Rule> rules = new HashMap<>();
     private final Map<String, Long> askedNanos = new HashMap<>();
 
-    /// The calls of other procedures have no key, or contend, and are best sent to one node.
-    private final Set<String> routed = new HashSet<>();
-
     /// A key is a prefix, the value of a field, and a suffix.
     ///
     /// @param field its JSON up to the value; empty if the key is the prefix
@@ -35,22 +29,12 @@ final class ProcedureRoutes {
 
     /// The command with its guessed key, if it calls a procedure.
     ClientCommand routed(ClientCommand command) {
-        String key = isCall(command) && routed.contains(command.subject()) ? keyOf(command) : null;
-        return key == null ? command : new ClientCommand(command.kind(), key, command.words());
-    }
-
-    /// The key whose backlog a command joins; null for none. Until a node has named a key, all
-    /// calls of a procedure count as those of the empty one.
-    @Nullable String keyOf(ClientCommand command) {
-        if (!isCall(command)) {
-            return command.key();
-        }
-        Rule rule = rules.get(command.subject());
+        Rule rule = isCall(command) ? rules.get(command.words().get(1)) : null;
         String value = rule == null ? null : valueIn(command, rule.field());
-        if (rule == null || value == null) {
-            return askedNanos.containsKey(command.subject()) ? null : "";
-        }
-        return rule.prefix() + value + rule.suffix();
+        return rule == null || value == null
+                ? command
+                : new ClientCommand(
+                        command.kind(), rule.prefix() + value + rule.suffix(), command.words());
     }
 
     /// Whether an attempt should ask for its key.
@@ -63,15 +47,12 @@ final class ProcedureRoutes {
     }
 
     /// Takes the key that a node has named; an empty one removes the rule.
-    ///
-    /// @param isRouted whether calls should go to the leaders of their keys
-    void learn(ClientCommand command, String key, boolean isRouted, long nowNanos) {
-        String name = command.subject();
+    void learn(ClientCommand command, String key, long nowNanos) {
+        String name = command.words().get(1);
         askedNanos.put(name, nowNanos);
-        var _ = isRouted ? routed.add(name) : routed.remove(name);
         if (key.isEmpty()) {
             rules.remove(name);
-        } else if (!key.equals(keyOf(command))) {
+        } else if (!key.equals(routed(command).key())) {
             rules.put(name, ruleOf(command, key));
         }
     }

@@ -86,12 +86,7 @@ public final class RetriedCall {
         deadline =
                 core.timers.deadlineAfter(
                         limitNanos, () -> giveUp("TRYAGAIN", "the deadline has passed"));
-        enterWindow();
-    }
-
-    private void enterWindow() {
-        hasTurn = false;
-        window = core.windows.of(command, core.routes.keyOf(command));
+        window = core.windows.of(command);
         if (window == null) {
             start();
         } else {
@@ -118,14 +113,6 @@ public final class RetriedCall {
         if (hasEnded || leftNanos() < 0) {
             return; // its deadline is about to end it
         }
-        if (window != null
-                && window.isOfUnknownKeys()
-                && address.isEmpty()
-                && !"".equals(core.routes.keyOf(command))) {
-            window.leave(start);
-            enterWindow();
-            return;
-        }
         NodeConnections connections = core.connections;
         NodeConnection connection = connections.choose(core.routes.routed(command), avoided);
         if (connection != null
@@ -143,10 +130,11 @@ public final class RetriedCall {
         if (connection != null && identify(connection)) {
             inFlight.add(connection);
             planHedge(connection);
+            boolean yields = address.isEmpty() && connection.hasYield && command.isTransaction();
             core.counters.retries += address.isEmpty() ? 0 : 1;
             address = connection.address;
             Sent attempt = new Sent(connection);
-            connection.send(words(attempt.asksForKey), core.timers.nanos(), attempt);
+            connection.send(words(attempt.asksForKey, yields), core.timers.nanos(), attempt);
             return;
         }
         RespValue.Failure refusal = connections.refusal();
@@ -168,6 +156,21 @@ public final class RetriedCall {
         avoided = slow.address;
         limitNanos = Math.min(2 * limitNanos, LIMIT_NANOS_MAX);
         send();
+    }
+
+    /// The first attempt has yielded, and the next one waits for its turn (rule G1).
+    private void waitBehind(String backlog) {
+        if (hasEnded || doubt != null || !inFlight.isEmpty() || limitNanos > FIRST_LIMIT_NANOS) {
+            return; // a hedge has taken over
+        }
+        forgetIdentity();
+        core.timers.cancel(pause);
+        if (window != null) {
+            window.leave(start);
+        }
+        hasTurn = false;
+        window = core.windows.ofBacklog(command, backlog);
+        window.enter(start);
     }
 
     /// Replaces the plan for the next attempt.
@@ -206,7 +209,7 @@ public final class RetriedCall {
         }
     }
 
-    private List<String> words(boolean asksForKey) {
+    private List<String> words(boolean asksForKey, boolean yields) {
         List<String> words = new ArrayList<>(command.words());
         words.addAll(identity);
         if (isTimedRequest) {
@@ -215,6 +218,9 @@ public final class RetriedCall {
         }
         if (asksForKey) {
             words.add("WITHKEY");
+        }
+        if (yields) {
+            words.add("YIELD");
         }
         if (command.hasTimeout()) {
             // before the deadline, so that a rejection arrives in time
@@ -246,12 +252,15 @@ public final class RetriedCall {
             inFlight.remove(connection);
             RespValue.Failure error = reply instanceof RespValue.Failure one ? one : null;
             core.connections.served(connection, error != null && RETRIED.contains(error.code()));
+            if (error != null && error.code().equals("BACKLOG")) {
+                waitBehind(error.message());
+                return;
+            }
             if (own != null && (error == null || !error.code().equals("TRYAGAIN"))) {
                 own.used(connection, reply.textLength());
             }
-            if (asksForKey && reply instanceof RespValue.Items(List<RespValue> items)) {
-                boolean isRouted = !items.get(1).text().isEmpty();
-                core.routes.learn(command, items.getLast().text(), isRouted, core.timers.nanos());
+            if (asksForKey && reply instanceof RespValue.Items) {
+                core.routes.learn(command, reply.at(1).text(), core.timers.nanos());
                 end(new CallEnd.Replied(reply.at(0), time, connection.address));
             } else if (error == null || RESULTS.contains(error.code())) {
                 end(new CallEnd.Replied(reply, time, connection.address));

@@ -605,15 +605,20 @@ class ClientCoreTest {
 
     @Test
     void aBacklogOfOneKeyHoldsUpNoOtherCallOfItsProcedure() {
+        protocol = 3;
         IntStream.range(0, 5_000).forEach(_ -> pay("hot"));
         pay("other");
-        assertThat(sent).hasSize(KeyWindows.WRITES_MAX);
 
-        reply(sent.getFirst(), "*3\r\n+7\r\n+\r\n+hot"); // its calls contend
-        pass(100);
+        for (int i = 0; i < sent.size(); i++) {
+            if (sent.get(i).words().contains("YIELD") && sent.get(i).text().contains("hot")) {
+                reply(sent.get(i), "-BACKLOG 17");
+            }
+        }
 
-        assertThat(sent).hasSizeLessThanOrEqualTo(2 * KeyWindows.WRITES_MAX + 1);
-        assertThat(last().text()).contains("other");
+        assertThat(sent)
+                .hasSize(5_001 + KeyWindows.YIELDED_MAX)
+                .anyMatch(one -> one.text().contains("other"));
+        assertThat(ends).isEmpty();
     }
 
     @Test

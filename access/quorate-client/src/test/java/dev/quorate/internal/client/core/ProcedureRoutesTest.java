@@ -26,19 +26,19 @@ class ProcedureRoutesTest {
                     {"from":"ada"}             | ada        | {"from":null}             |
                     """)
     void oneKeyGivesThoseOfLaterCalls(String first, String key, String next, String expected) {
-        routes.learn(call(first), key, /* isRouted= */ true, 0);
+        routes.learn(call(first), key, 0);
         assertThat(routes.routed(call(next)).key()).isEqualTo(expected);
     }
 
     @Test
     void aWrongRuleIsReplacedAndAnEmptyKeyRemovesIt() {
         ClientCommand call = call("{\"amount\":1,\"id\":2}");
-        routes.learn(call("{\"amount\":1,\"id\":1}"), "1", /* isRouted= */ true, 0);
+        routes.learn(call("{\"amount\":1,\"id\":1}"), "1", 0);
         assertThat(routes.asks(call, 1)).isFalse();
         assertThat(routes.asks(call, ClientTime.SECOND_NANOS)).isTrue();
-        routes.learn(call, "2", /* isRouted= */ true, ClientTime.SECOND_NANOS);
+        routes.learn(call, "2", ClientTime.SECOND_NANOS);
         assertThat(routes.routed(call).key()).isEqualTo("2");
-        routes.learn(call, "", /* isRouted= */ false, ClientTime.SECOND_NANOS);
+        routes.learn(call, "", ClientTime.SECOND_NANOS);
         assertThat(routes.routed(call).key()).isNull();
     }
 }

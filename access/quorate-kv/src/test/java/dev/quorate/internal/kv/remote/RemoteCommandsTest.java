@@ -85,7 +85,7 @@ class RemoteCommandsTest {
         assertThat(client.call("Q.WRITE stock " + role + " Long 2")).isEqualTo("\"2\"");
         await().until(() -> !node.internal().isNew());
         assertThat(client.call("Q.INFO"))
-                .startsWith("[:2, " + node.view().cluster() + ", :")
+                .startsWith("[:3, " + node.view().cluster() + ", :")
                 .endsWith(", " + slots + ", ACTIVE, ]");
         assertThat(client.call("Q.INFO BRIEF")).endsWith(", " + slots + ", ACTIVE, ]");
         assertThat(client.call("q.read stock " + role + " Long 0 timeout 9000")).isEqualTo("\"2\"");
@@ -290,7 +290,7 @@ class RemoteCommandsTest {
         client.raw(Client.encode("Q.TAG", "1", "Q.AWAIT", "17", "1").repeat(1_024));
 
         assertThat(client.call("Q.TAG 2 Q.AWAIT 17 1")).startsWith(">[q.reply, :2, -LIMIT ");
-        assertThat(client.call("Q.TAG 3 Q.INFO")).startsWith(">[q.reply, :3, [:2, ");
+        assertThat(client.call("Q.TAG 3 Q.INFO")).startsWith(">[q.reply, :3, [:3, ");
         assertThat(server.counters().heldBytes()).isLessThan(3 << 20);
         client.close();
         await().until(() -> server.counters().heldBytes() == 0);

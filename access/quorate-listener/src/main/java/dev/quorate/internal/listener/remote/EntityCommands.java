@@ -29,6 +29,7 @@ final class EntityCommands {
     private Duration limit = RemoteArguments.TIMEOUT;
     private boolean wantsPosition;
     private boolean wantsKey;
+    private boolean yields;
 
     EntityCommands(RemoteData data, CallerRights caller, RemoteArguments arguments) {
         this.data = data;
@@ -70,21 +71,22 @@ final class EntityCommands {
                             "the kind of message " + (messages.size() + 1), "WRITE", "READ");
             messages.add(message(kind.equals("WRITE")));
         }
-        writeOptions();
-        return writing(() -> data.batch(messages, id(), once(), limit), RemoteReplies::bulks);
+        options("ID", "SERIES", "ONCE", "KEEP", "TIMEOUT", "YIELD");
+        checkIdentity();
+        return writing(
+                () -> data.batch(messages, id(), once(), yields, limit), RemoteReplies::bulks);
     }
 
     RemoteCommand call() {
         String name = arguments.text("the message's name");
         Bytes json = arguments.content("the JSON");
-        options("ID", "SERIES", "ONCE", "KEEP", "TIMEOUT", "WITHKEY");
+        options("ID", "SERIES", "ONCE", "KEEP", "TIMEOUT", "WITHKEY", "YIELD");
         checkIdentity();
         return writing(
-                () -> data.call(name, json, id(), once(), limit),
+                () -> data.call(name, json, id(), once(), yields, limit),
                 called -> {
                     Reply result = new Reply.Bulk(called.reply());
-                    Reply route = Reply.text(called.isRouted() ? called.key() : "");
-                    return wantsKey ? Reply.list(result, route, Reply.text(called.key())) : result;
+                    return wantsKey ? Reply.list(result, Reply.text(called.key())) : result;
                 });
     }
 
@@ -170,6 +172,7 @@ final class EntityCommands {
                         kept = arguments.millis("KEEP", 1_000, IdempotencyKey.KEPT_MAX.toMillis());
                 case "TIMEOUT" -> limit = arguments.timeout(1);
                 case "WITHKEY" -> wantsKey = true;
+                case "YIELD" -> yields = true;
                 default -> wantsPosition = true;
             }
         }

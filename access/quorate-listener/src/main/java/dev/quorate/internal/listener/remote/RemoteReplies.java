@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Encodes the results and errors of commands `Q.*`.
 public final class RemoteReplies {
     /// The first element of `Q.INFO`.
-    private static final int PROTOCOL = 2;
+    private static final int PROTOCOL = 3;
 
     private RemoteReplies() {}
 

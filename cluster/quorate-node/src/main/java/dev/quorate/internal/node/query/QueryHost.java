@@ -18,12 +18,18 @@ import dev.quorate.node.QueryStatus;
 import dev.quorate.query.QueryFailure;
 import dev.quorate.query.QueryFunction;
 import dev.quorate.types.NodeId;
+import java.time.Duration;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 public final class QueryHost {
     /// Names registered functions in reports.
     static final String PLACE = "a query function";
+
+    /// How long a query waits for the share of its caller.
+    private static final long TURN_NANOS = 5_000_000_000L;
 
     final QueryPorts ports;
     final RequestGateway gateway;
@@ -55,9 +64,14 @@ public final class QueryHost {
     private final Map<String, QueryFunction<?, ?>> functions = new ConcurrentHashMap<>();
     private final Map<Event, LongAdder> counts = new EnumMap<>(Event.class);
     private final AtomicLong lastId;
+    private final QueryShares shares = new QueryShares();
 
     // guarded by this
     private final Map<Long, RunningQuery> running = new LinkedHashMap<>();
+
+    /// What frees the share of a running query, by its id.
+    private final Map<Long, Runnable> shared = new HashMap<>();
+
     private long catalogIndex;
     private boolean isStopped;
 
@@ -159,6 +173,47 @@ public final class QueryHost {
         return query;
     }
 
+    /// Like [#begin], but the query of a client's procedure first waits for that one's share.
+    public RunningQuery beginInTurn(String name, QueryOptions options, long deadlineNanos) {
+        long caller = scheduler().currentCaller();
+        if (caller == 0) {
+            return begin(name, options, deadlineNanos);
+        }
+        Thread thread = Thread.currentThread();
+        CompletableFuture<Boolean> turn = shares.enter(caller, thread);
+        boolean isKept = false;
+        try {
+            awaitTurn(turn, Math.clamp(deadlineNanos - scheduler().nanos(), 0, TURN_NANOS));
+            synchronized (this) {
+                RunningQuery query = begin(name, options, deadlineNanos);
+                isKept = running.containsKey(query.id());
+                if (isKept) {
+                    shared.put(query.id(), () -> shares.leave(caller, thread));
+                }
+                return query;
+            }
+        } finally {
+            if (!isKept) {
+                shares.leave(caller, thread);
+            }
+        }
+    }
+
+    private void awaitTurn(CompletableFuture<Boolean> turn, long nanos) {
+        try {
+            var _ = scheduler().get(turn, Duration.ofNanos(nanos));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw QueryFailure.permanent(
+                    Outcome.Code.INVALID, "the query's thread was interrupted");
+        } catch (ExecutionException | TimeoutException _) {
+            throw QueryFailure.temporary(
+                    Outcome.Code.OVERLOADED,
+                    "this client's calls of the procedure already run %d queries on %s: send fewer at a time, or add an index"
+                            .formatted(QueryShares.THREADS_MAX, view().self()));
+        }
+    }
+
     QueryFailure overloaded() {
         return QueryFailure.temporary(
                 Outcome.Code.OVERLOADED,
@@ -172,6 +227,7 @@ public final class QueryHost {
 
     synchronized void ended(RunningQuery query) {
         running.remove(query.id());
+        Optional.ofNullable(shared.remove(query.id())).ifPresent(Runnable::run);
     }
 
     synchronized List<RunningQuery> running() {

@@ -111,6 +111,12 @@ final class ComputingThreads {
         return info != null && info.isInNative();
     }
 
+    /// The caller of this thread's task; 0 for none.
+    static long currentCaller() {
+        Run own = CURRENT.get();
+        return own == null ? 0 : own.caller.caller();
+    }
+
     void execute(long caller, Runnable task) {
         Run run = new Run(new FairQueue.Owner(caller), task);
         startAfter(() -> waiting.add(run.caller, run));

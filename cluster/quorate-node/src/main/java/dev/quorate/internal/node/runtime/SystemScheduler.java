@@ -52,6 +52,11 @@ public enum SystemScheduler implements Scheduler {
         Callbacks.PREEMPTIBLE.execute(caller, operation);
     }
 
+    @Override
+    public long currentCaller() {
+        return ComputingThreads.currentCaller();
+    }
+
     private static void pauseFor(CompletableFuture<?> future) {
         if (!future.isDone()) {
             Callbacks.PREEMPTIBLE.pause();

@@ -185,7 +185,8 @@ class EntityRepairsIT {
     @Test
     void aPatchInBulkLosesNoConcurrentWrite() throws Exception {
         IntStream.range(0, MANY)
-                .mapToObj(i -> ticket("t" + i).askAsync(new Open("")))
+                .mapToObj(i ->
+                        ticket("t" + i).withDeadline(Duration.ofSeconds(20)).askAsync(new Open("")))
                 .gather(Gatherers.windowFixed(500))
                 .forEach(some -> some.forEach(CompletableFuture::join));
         AtomicBoolean isDone = new AtomicBoolean();
@@ -199,14 +200,16 @@ class EntityRepairsIT {
                 });
         String patch = "{\"priority\":\"HIGH\"}";
 
+        String report;
         try {
-            assertThat(entity(1, "--patch", patch)).contains("changed meanwhile");
+            report = entity(1, "--patch", patch).replaceAll("(?m)^.* -> .*\n", "");
         } finally {
             isDone.set(true);
         }
         long written = edits.join();
 
-        assertThat(countHigh()).isBetween(MANY - 20L, MANY - 1L);
+        assertThat(report).contains("changed meanwhile");
+        assertThat(countHigh()).as(report).isBetween(MANY - 20L, MANY - 1L);
         entity(0, "--where", "priority=LOW", "--patch", patch);
         assertThat(countHigh()).isEqualTo(MANY);
         assertThat(

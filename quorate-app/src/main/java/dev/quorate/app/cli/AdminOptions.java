@@ -309,7 +309,7 @@ final class AdminOptions {
     boolean printLines(Stream<String> lines) {
         PrintWriter out = spec.commandLine().getOut();
         lines.forEach(out::println);
-        return !out.checkError() && !System.out.checkError();
+        return !out.checkError();
     }
 
     /// The token of a node's directory; the other one if there is none, or it cannot be read.

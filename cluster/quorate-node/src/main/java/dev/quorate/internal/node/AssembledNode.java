@@ -127,9 +127,7 @@ public final class AssembledNode implements ServedCluster {
                         parts.minDeadline());
         transactionClient = new TransactionClient(client);
         entities = new EntityClient(this, client, shards.session(), parts.groupZero());
-        QueryOptions options = new QueryOptions();
-        options.minDeadline = client.minDeadline();
-        queries = new Queries(parts.queries(), transactionClient, options);
+        queries = new Queries(parts.queries(), transactionClient, defaultsOf(client));
         BudgetGate budget = new BudgetGate(parts.serviceBudget(), shards, gateway.scheduler());
         // the replies of entities reach a listener without code of the application, so without a
         // thread
@@ -573,5 +571,9 @@ public final class AssembledNode implements ServedCluster {
         parts.close();
         Optional.ofNullable(entities.node.entities()).ifPresent(EntityHost::close);
         parts.boundary().awaitTasks(System.nanoTime() + leftNanos);
+    }
+
+    private static QueryOptions defaultsOf(ClientNode client) {
+        return new QueryOptions().with(options -> options.minDeadline = client.minDeadline());
     }
 }

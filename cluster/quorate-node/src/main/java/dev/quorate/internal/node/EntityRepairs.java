@@ -34,7 +34,10 @@ public final class EntityRepairs {
     /// Takes turns with the application's callers on each lane (rule G1).
     private static final EntityRequest.Caller CALLER = new EntityRequest.Caller(-4);
 
-    private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final Duration PAGE_LIMIT = Duration.ofMinutes(1);
+
+    /// A group keeps the result of each patch for this time, in memory that all writers share.
+    private static final Duration LIMIT = Duration.ofSeconds(10);
 
     private final EntityClient client;
     private final String type;
@@ -75,7 +78,7 @@ public final class EntityRepairs {
         conditions.forEach(one -> SchemaFields.require(schema, one.path()));
         var which = new EntityPage.Selection(type, prefix, conditions, after, limit);
         var operation = Objects.requireNonNull(client.node.entities()).pages();
-        Queries queries = Objects.requireNonNull(client.cluster.queries()).within(LIMIT);
+        Queries queries = Objects.requireNonNull(client.cluster.queries()).within(PAGE_LIMIT);
         EntityPage page = EntityPage.EMPTY;
         // what groups read behind the end of the page is wasted, so their ranges begin small
         for (int from = after == null ? 0 : after.vshard(), count = 1;

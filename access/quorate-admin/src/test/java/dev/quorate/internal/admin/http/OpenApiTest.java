@@ -66,6 +66,7 @@ class OpenApiTest {
                 .routing(rules);
         new HistoryService(null, null).routing(rules);
         new EntitiesService(null).routing(rules);
+        new RepairService(null, null).routing(rules);
         new OutboxService(null).routing(rules);
         new LocksService(null).routing(rules);
         new RedisUsersService(null).routing(rules);

@@ -125,7 +125,9 @@ public final class EditedItems {
                                 .stream()
                                 .map(row -> row.key() + row.getLong("price")));
         require(
-                own.keySet().stream().filter(key -> own.get(key).notes().equals(word)),
+                own.entrySet().stream()
+                        .filter(one -> one.getValue().notes().equals(word))
+                        .map(Map.Entry::getKey),
                 queries ->
                         Text.of(ITEMS.table(), "notes")
                                 .where(filter)

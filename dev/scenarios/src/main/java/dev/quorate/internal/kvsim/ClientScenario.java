@@ -5,6 +5,7 @@ import dev.quorate.internal.kvsim.clients.ClientLists;
 import dev.quorate.internal.kvsim.clients.ClientLocks;
 import dev.quorate.internal.kvsim.clients.ClientRecipes;
 import dev.quorate.internal.kvsim.clients.GreedyLoaders;
+import dev.quorate.internal.kvsim.clients.HotPayments;
 import dev.quorate.internal.kvsim.clients.ServedLists;
 import dev.quorate.internal.kvsim.clients.SimClient;
 import dev.quorate.internal.kvsim.cluster.ClientPorts;
@@ -56,7 +57,15 @@ public enum ClientScenario implements CountingScenario {
     CLIENTS_RECIPES,
 
     /// See [GreedyLoaders].
-    CLIENTS_SHARES;
+    CLIENTS_SHARES,
+
+    /// See [HotPayments].
+    CLIENTS_BACKLOG {
+        @Override
+        public Map<String, Integer> playCounting(SimCluster cluster) {
+            return HotPayments.play(cluster);
+        }
+    };
 
     private static final int SECONDS = 8;
 

@@ -8,7 +8,7 @@ import dev.quorate.types.NodeId;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Finds the writes that have survived the entries of group 0 which they require (rule H3).
+/// Finds the writes that may have survived the entries of group 0 which they require (rule H3).
 public final class LostCatalog {
     private LostCatalog() {}
 
@@ -18,13 +18,14 @@ public final class LostCatalog {
         if (plan.findings().isEmpty() || plan.finding(GroupId.METADATA).isComplete()) {
             return counts;
         }
-        long lastIndex = RecoveryPlanner.metadataOf(survivors).index();
+        // later entries of the surviving log may be those of a deposed leader
+        long certainIndex = plan.finding(GroupId.METADATA).certainIndex();
         for (NodeId node : survivors.nodes()) {
             for (StoredReplica stored : survivors.stored(node)) {
                 SurvivingReplica replica = new SurvivingReplica(node, stored, 0);
                 long count =
                         replica.entries(survivors)
-                                .filter(entry -> GroupEntry.catalogIndexIn(entry) > lastIndex)
+                                .filter(entry -> GroupEntry.catalogIndexIn(entry) > certainIndex)
                                 .count();
                 if (count > 0) {
                     counts.merge(replica.group(), count, Math::max);

@@ -221,8 +221,9 @@ public final class ClusterRecovery {
     }
 
     /// For each group that has any, the number of writes in its log that
-    /// [require][dev.quorate.node.Session#requiring] a lost entry of group 0. A replica may have
-    /// applied them with that part of the catalog, and the others will apply them without it.
+    /// [require][dev.quorate.node.Session#requiring] an entry of group 0 that may be lost. A
+    /// replica may have applied them with that part of the catalog, and the others will apply them
+    /// without it.
     public SortedMap<GroupId, Long> writesWithLostCatalog() {
         return LostCatalog.writes(new Directories(nodes, machines), plan());
     }

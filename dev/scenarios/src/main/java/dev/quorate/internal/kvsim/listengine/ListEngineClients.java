@@ -22,9 +22,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Changes the catalog, and writes numbers that require it: to one vShard, to all, and under
@@ -87,6 +89,14 @@ public final class ListEngineClients {
                         GroupId.METADATA, LogPosition.ZERO, 0, Outcome.Served.WRITTEN, Bytes.EMPTY);
         numbers.forEach(number -> answered.add(new Answered(number, VShardSet.ALL, applied)));
         versions.add(new Version(numbers.getFirst(), index));
+    }
+
+    /// The indexes of the changes that a catalog lacks.
+    Set<Long> indexesMissingIn(Versions catalog) {
+        return versions.stream()
+                .filter(one -> one.number() > 0 && !catalog.has(one.number()))
+                .map(Version::index)
+                .collect(Collectors.toSet());
     }
 
     /// Runs one operation.

@@ -5,11 +5,14 @@ import dev.quorate.internal.kvsim.cluster.Disaster;
 import dev.quorate.internal.node.coordination.CatalogFeed;
 import dev.quorate.internal.recovery.LostCatalog;
 import dev.quorate.internal.recovery.RecoveryPlanner;
+import dev.quorate.internal.recovery.SurvivingReplica;
 import dev.quorate.internal.recovery.Survivors;
+import dev.quorate.internal.session.GroupEntry;
 import dev.quorate.recovery.RecoveryDecision;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /// Checks the recovery of a [ListEngine], and that it reports the writes whose catalog is lost.
 public record RecoveredListEngine(ListEngineClients clients) implements Disaster.Judge {
@@ -35,14 +38,24 @@ public record RecoveredListEngine(ListEngineClients clients) implements Disaster
         clients.replayedWithoutCatalog = without;
         RecoveryDecision decision = Disaster.decide(survivors);
         clients.replayedWithoutCatalog = null;
-        if (!LostCatalog.writes(survivors, decision.plan()).isEmpty()) {
-            throw new Reported();
+        if (without.isEmpty() && !requireLostVersions(survivors)) {
+            return decision;
         }
-        if (!without.isEmpty()) {
+        if (LostCatalog.writes(survivors, decision.plan()).isEmpty()) {
             throw clients.run.cluster.unsafe(
-                    "the recovery does not report that the catalog of " + without + " is lost");
+                    "the recovery does not report that the catalog of some writes is lost");
         }
-        return decision;
+        throw new Reported();
+    }
+
+    private boolean requireLostVersions(Survivors survivors) {
+        Set<Long> lost = clients.indexesMissingIn((Versions) clients.run.stopped.listener());
+        return survivors.nodes().stream()
+                .flatMap(node ->
+                        survivors.stored(node).stream()
+                                .map(one -> new SurvivingReplica(node, one, 0)))
+                .flatMap(replica -> replica.entries(survivors))
+                .anyMatch(entry -> lost.contains(GroupEntry.catalogIndexIn(entry)));
     }
 
     @Override

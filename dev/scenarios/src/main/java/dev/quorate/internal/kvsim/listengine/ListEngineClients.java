@@ -137,6 +137,7 @@ public final class ListEngineClients {
     /// Changes the catalog while one node's applier is stuck. Each group must still take a write
     /// that requires the change.
     public void writeBesideStuckApplier() {
+        run.cluster.simulation().run(Duration.ofSeconds(2)); // until all links are up
         run.stopApplierOf(run.random.pick(run.nodes()));
         List<Outcome> outcomes = new ArrayList<>();
         run.spawn(process -> {

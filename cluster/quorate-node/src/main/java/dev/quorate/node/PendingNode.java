@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 public final class PendingNode implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(50);
 
+    /// An applier that fails on the stored catalog ends the start. One that takes longer than this
+    /// may be waiting for the start.
+    private static final Duration APPLIERS_LIMIT = Duration.ofSeconds(2);
+
     private final FirstStart firstStart;
     private final CompletableFuture<Quorate> ready = new CompletableFuture<>();
     private final EventFutures<Quorate> readyFutures = EventFutures.following(ready);
@@ -129,23 +133,30 @@ public final class PendingNode implements AutoCloseable {
     }
 
     private void startNode(
-            QuorateConfig config, StateMachineFactory machines, Consumer<Quorate> setUp) {
+            QuorateConfig config, StateMachineFactory machines, Consumer<Quorate> setUp)
+            throws InterruptedException {
         Quorate node = Quorate.start(config, machines);
         started = node;
         boolean isHandedOver = false;
         try {
             setUp.accept(node);
             while (!ready.isDone()) {
-                String hopeless = node.internal().whyNeverReady();
-                if (!hopeless.isEmpty()) {
-                    throw new StartRefused("the node did not become ready: " + hopeless);
+                requireNoObstacle(node.internal().whyNeverReady());
+                if (node.awaitReady(POLL)) {
+                    requireNoObstacle(node.internal().awaitAppliers(APPLIERS_LIMIT));
+                    isHandedOver = ready.complete(node);
                 }
-                isHandedOver = node.awaitReady(POLL) && ready.complete(node);
             }
         } finally {
             if (!isHandedOver) {
                 node.close();
             }
+        }
+    }
+
+    private static void requireNoObstacle(String obstacle) {
+        if (!obstacle.isEmpty()) {
+            throw new StartRefused("the node did not become ready: " + obstacle);
         }
     }
 }

@@ -243,6 +243,11 @@ public final class AssembledNode implements ServedCluster {
                 : applier;
     }
 
+    /// See [Appliers#awaitRequired].
+    public String awaitAppliers(Duration limit) throws InterruptedException {
+        return parts.appliers().awaitRequired(limit);
+    }
+
     /// Starts the appliers of the node's builder.
     public void startAppliers(List<Appliers.Registration> all) {
         parts.startAppliers(all);

@@ -88,6 +88,21 @@ public final class Appliers {
                 .orElse("");
     }
 
+    /// Waits until the appliers of [#startRequired] have reached the present, one of them has
+    /// failed, or some time has passed.
+    ///
+    /// @return see [#requiredFailure]
+    public synchronized String awaitRequired(Duration limit) throws InterruptedException {
+        long index = index();
+        long untilNanos = System.nanoTime() + limit.toNanos();
+        while (requiredFailure().isEmpty()
+                && !required.stream().allMatch(feed -> feed.hasApplied(index))
+                && untilNanos - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, PAUSE.toNanos());
+        }
+        return requiredFailure();
+    }
+
     /// Which applier has failed or stalled; empty if none has. Logs each stall once.
     public synchronized String trouble() {
         return feeds.stream()

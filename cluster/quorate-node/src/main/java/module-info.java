@@ -30,7 +30,8 @@ module dev.quorate.node {
             dev.quorate.backup,
             dev.quorate.entities,
             dev.quorate.indexes,
-            dev.quorate.kvsim;
+            dev.quorate.kvsim,
+            quorate.app;
     exports dev.quorate.internal.entity.wire to
             dev.quorate.admin,
             dev.quorate.entities,

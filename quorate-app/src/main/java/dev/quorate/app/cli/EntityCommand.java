@@ -4,7 +4,7 @@ import dev.quorate.app.cluster.CommandFailure;
 import dev.quorate.internal.admin.http.AdminApi;
 import dev.quorate.internal.admin.http.AdminRequests;
 import dev.quorate.internal.admin.http.EntitiesService;
-import dev.quorate.internal.entity.wire.ExactJson;
+import dev.quorate.internal.entity.ExactJson;
 import dev.quorate.internal.types.PrintableText;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,7 +4,7 @@ import dev.quorate.internal.admin.http.AdminApi;
 import dev.quorate.internal.admin.http.AdminRequests;
 import dev.quorate.internal.admin.http.RepairService.ListedEntity;
 import dev.quorate.internal.admin.http.RepairService.PageDocument;
-import dev.quorate.internal.entity.wire.ExactJson;
+import dev.quorate.internal.entity.ExactJson;
 import dev.quorate.internal.types.PrintableText;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,6 @@
 package dev.quorate.internal.entity;
 
 import dev.quorate.entity.EntityHandle;
-import dev.quorate.internal.entity.wire.ExactJson;
 import dev.quorate.types.Bytes;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;

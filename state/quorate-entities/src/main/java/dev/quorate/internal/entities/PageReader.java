@@ -1,8 +1,8 @@
 package dev.quorate.internal.entities;
 
 import dev.quorate.internal.entity.EntityType;
+import dev.quorate.internal.entity.ExactJson;
 import dev.quorate.internal.entity.wire.EntityPage;
-import dev.quorate.internal.entity.wire.ExactJson;
 import dev.quorate.internal.rows.engine.RowOrder;
 import dev.quorate.internal.rows.keyspace.EntityHead;
 import dev.quorate.internal.rows.keyspace.EntityName;

@@ -2,8 +2,8 @@ package dev.quorate.internal.admin.http;
 
 import static dev.quorate.internal.admin.http.EntitiesService.attempt;
 
+import dev.quorate.internal.entity.ExactJson;
 import dev.quorate.internal.entity.wire.EntityPage;
-import dev.quorate.internal.entity.wire.ExactJson;
 import dev.quorate.internal.entity.wire.PatchResult;
 import dev.quorate.internal.node.EntityRepairs;
 import dev.quorate.node.Quorate;

@@ -1,4 +1,4 @@
-package dev.quorate.internal.entity.wire;
+package dev.quorate.internal.entity;
 
 import dev.quorate.types.Bytes;
 import tools.jackson.core.JacksonException;

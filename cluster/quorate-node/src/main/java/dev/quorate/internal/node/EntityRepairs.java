@@ -100,7 +100,7 @@ public final class EntityRepairs {
         return send(edits, request -> client.read(request, ReadLevel.LINEARIZABLE, LIMIT));
     }
 
-    /// Applies some patches, each by itself.
+    /// Applies some patches, each as a separate write.
     ///
     /// @throws IllegalArgumentException like [#plan], before anything changes
     public List<PatchResult> apply(List<Edit> edits) {

@@ -42,13 +42,7 @@ public record ProblemsDocument(
             List<Long> nodes,
             String since,
             String sentence,
-            String remedy) {
-        /// A node of 0.4.0 lists no groups and nodes.
-        public ListedProblem {
-            groups = Objects.requireNonNullElse(groups, List.of());
-            nodes = Objects.requireNonNullElse(nodes, List.of());
-        }
-    }
+            String remedy) {}
 
     /// A node that has answered.
     ///

@@ -3,6 +3,7 @@ package dev.quorate.internal.kvsim;
 import dev.quorate.internal.gather.QueryLimits;
 import dev.quorate.internal.kvsim.cluster.ClusterRest;
 import dev.quorate.internal.kvsim.cluster.MoveOperator;
+import dev.quorate.internal.kvsim.queries.QueryFloods;
 import dev.quorate.internal.kvsim.queries.SimQueries;
 import dev.quorate.internal.sim.Faults;
 import dev.quorate.internal.sim.Prng;
@@ -37,7 +38,10 @@ public enum QueryScenario implements CountingScenario {
     /// Rule Q12: otherwise a job could see a later write without an earlier one.
     ///
     /// Checks rules Q13 and Q14.
-    QUERIES_CUTS;
+    QUERIES_CUTS,
+
+    /// No faults, and no moves: see [QueryFloods].
+    QUERIES_FLOOD;
 
     @Override
     public String label() {
@@ -47,7 +51,7 @@ public enum QueryScenario implements CountingScenario {
     @Override
     public Map<String, Integer> playCounting(SimCluster cluster) {
         Prng random = cluster.random();
-        boolean isCalm = this == QUERIES_CALM || this == QUERIES_UPGRADE;
+        boolean isCalm = this == QUERIES_CALM || this == QUERIES_UPGRADE || this == QUERIES_FLOOD;
         SimConfig config = StoreScenario.STORE_CALM.config(random);
         SimQueries program = new SimQueries(cluster, setup(random, config, isCalm));
         cluster.create(
@@ -63,8 +67,12 @@ public enum QueryScenario implements CountingScenario {
                 () -> {
                     cluster.simulation().heal();
                     new ClusterRest(program).await();
-                    startClients(program, random);
-                    cluster.storm(1);
+                    if (this == QUERIES_FLOOD) {
+                        new QueryFloods(program).run();
+                    } else {
+                        startClients(program, random);
+                        cluster.storm(1);
+                    }
                     program.check();
                 });
     }
@@ -85,7 +93,9 @@ public enum QueryScenario implements CountingScenario {
         boolean isTiny = this == QUERIES_TINY;
         QueryLimits limits =
                 new QueryLimits(
-                        isTiny ? random.pick(List.of(1, 3)) : 256,
+                        isTiny
+                                ? random.pick(List.of(1, 3))
+                                : this == QUERIES_FLOOD ? QueryFloods.PLACES : 256,
                         isTiny
                                 ? 2 << 10
                                 : random.pick(List.of(isCalm ? 64 << 10 : 8 << 10, 1 << 20)),

@@ -68,6 +68,7 @@ public final class QueryHost {
 
     // guarded by this
     private final Map<Long, RunningQuery> running = new LinkedHashMap<>();
+    private final QueryPlaces places;
 
     /// What frees the share of a running query, by its id.
     private final Map<Long, Runnable> shared = new HashMap<>();
@@ -94,6 +95,7 @@ public final class QueryHost {
         this.metadata = metadata;
         lastId = new AtomicLong(gateway.scheduler().randomId() >>> 1);
         resources = new QueryResources(ports.limits(), ports.files());
+        places = new QueryPlaces(ports.limits().queriesMax());
         directFromNanos = gateway.scheduler().nanos();
         worker = new QueryWorker(this);
         calls =
@@ -162,10 +164,12 @@ public final class QueryHost {
         if (isStopped) {
             throw stopping();
         }
-        if (running.size() >= ports.limits().queriesMax() && !BuiltInQueries.isForOperators(name)) {
+        long id = QueryPlaces.idOf(nextId(), scheduler().currentCaller());
+        if (!places.admits(id) && !BuiltInQueries.isForOperators(name)) {
             throw overloaded();
         }
-        RunningQuery query = new RunningQuery(this, nextId(), name, options, deadlineNanos);
+        RunningQuery query = new RunningQuery(this, id, name, options, deadlineNanos);
+        places.add(id);
         running.put(query.id(), query);
         // only now, because it ends a query that is late already
         query.watchDeadline();
@@ -227,6 +231,7 @@ public final class QueryHost {
 
     synchronized void ended(RunningQuery query) {
         running.remove(query.id());
+        places.remove(query.id());
         Optional.ofNullable(shared.remove(query.id())).ifPresent(Runnable::run);
     }
 

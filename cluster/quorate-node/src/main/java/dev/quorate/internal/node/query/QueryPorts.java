@@ -20,12 +20,18 @@ import org.jspecify.annotations.Nullable;
 public record QueryPorts(
         QueryLimits limits,
         Executor lane,
-        Executor threads,
+        Pool threads,
         int threadCount,
         WorkBudget.Timer timer,
         SpillFiles files,
         Peers peers,
         Map<Long, ViewBorrower> borrowers) {
+    /// The threads of operations.
+    public interface Pool {
+        /// Runs work. Callers take turns.
+        void execute(long caller, Runnable work);
+    }
+
     /// The links to other nodes.
     public interface Peers {
         /// Why a peer cannot get frames of queries now; null if it can.

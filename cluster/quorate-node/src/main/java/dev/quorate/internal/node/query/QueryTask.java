@@ -89,27 +89,30 @@ abstract class QueryTask {
         users++;
         host.ports
                 .threads()
-                .execute(() -> {
-                    Runnable ending =
-                            host.code()
-                                    .<Runnable>call(
-                                            QueryHost.PLACE,
-                                            () -> {
-                                                budget.check();
-                                                T result = work.get();
-                                                return () -> then.accept(result);
-                                            },
-                                            thrown -> {
-                                                Outcome.Rejected cause = host.outcomeOf(thrown);
-                                                return () -> fail(cause);
-                                            });
-                    host.onLane(() -> {
-                        if (failure == null) {
-                            ending.run();
-                        }
-                        release();
-                    });
-                });
+                .execute(
+                        QueryPlaces.callerOf(request.query()),
+                        () -> {
+                            Runnable ending =
+                                    host.code()
+                                            .<Runnable>call(
+                                                    QueryHost.PLACE,
+                                                    () -> {
+                                                        budget.check();
+                                                        T result = work.get();
+                                                        return () -> then.accept(result);
+                                                    },
+                                                    thrown -> {
+                                                        Outcome.Rejected cause =
+                                                                host.outcomeOf(thrown);
+                                                        return () -> fail(cause);
+                                                    });
+                            host.onLane(() -> {
+                                if (failure == null) {
+                                    ending.run();
+                                }
+                                release();
+                            });
+                        });
     }
 
     /// Computes the reply on a query thread, and sends it.

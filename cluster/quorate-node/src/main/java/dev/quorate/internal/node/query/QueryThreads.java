@@ -1,11 +1,10 @@
 package dev.quorate.internal.node.query;
 
+import dev.quorate.internal.effect.FairQueue;
 import dev.quorate.internal.gather.WorkBudget;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;
-import java.util.ArrayDeque;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -14,14 +13,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs operations, a fixed number at a time and in turns: work that has had its time slice goes to
-/// the end of the queue when it checks its budget (rule Q7). Queued work has no thread.
-final class QueryThreads implements Executor, WorkBudget.Timer {
+/// the end of the queue when it checks its budget (rule Q7). Callers take turns, however much work
+/// each has (rule G1). Queued work has no thread.
+final class QueryThreads implements QueryPorts.Pool, WorkBudget.Timer {
     private static final Logger LOG = LoggerFactory.getLogger(QueryThreads.class);
     private static final long SLICE_NANOS = 20_000_000;
 
     /// The nice value of the threads, so that the system prefers Raft and writes. Not much more: a
     /// garbage collection stops all other threads until these have had a CPU, too.
     private static final int NICE = 4;
+
+    private record Turn(long caller, Runnable work) {}
 
     /// Work that has yielded, and waits on its own thread.
     private record Paused(Semaphore turn) implements Runnable {
@@ -33,6 +35,7 @@ final class QueryThreads implements Executor, WorkBudget.Timer {
 
     private static final class Worker extends Thread {
         long sinceNanos;
+        long caller;
 
         Worker(Runnable task) {
             super(task, "quorate-query");
@@ -49,7 +52,7 @@ final class QueryThreads implements Executor, WorkBudget.Timer {
     private final ExecutorService threads = Executors.newCachedThreadPool(Worker::new);
 
     // guarded by this
-    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+    private final FairQueue<Turn> waiting = new FairQueue<>();
     private final int turns;
     private int free;
 
@@ -59,10 +62,11 @@ final class QueryThreads implements Executor, WorkBudget.Timer {
     }
 
     @Override
-    public void execute(Runnable task) {
+    public void execute(long caller, Runnable work) {
+        Turn task = new Turn(caller, work);
         synchronized (this) {
             if (free == 0) {
-                waiting.add(task);
+                waiting.add(new FairQueue.Owner(caller), task);
                 return;
             }
             free--;
@@ -70,20 +74,23 @@ final class QueryThreads implements Executor, WorkBudget.Timer {
         start(task);
     }
 
-    private void start(Runnable first) {
+    private void start(Turn first) {
         threads.execute(() -> {
-            for (Runnable task = first; task != null; task = passTurn()) {
-                ((Worker) Thread.currentThread()).sinceNanos = System.nanoTime();
-                task.run();
+            Worker worker = (Worker) Thread.currentThread();
+            for (Turn task = first; task != null; task = passTurn()) {
+                worker.sinceNanos = System.nanoTime();
+                worker.caller = task.caller();
+                task.work().run();
             }
         });
     }
 
     /// Gives the caller's turn to the next work, and returns that if it needs a thread.
-    private synchronized @Nullable Runnable passTurn() {
-        Runnable next = waiting.poll();
-        if (next instanceof Paused) {
-            next.run();
+    private synchronized @Nullable Turn passTurn() {
+        Turn next = waiting.isEmpty() ? null : waiting.remove();
+        waiting.endTurn();
+        if (next != null && next.work() instanceof Paused paused) {
+            paused.run();
             return null;
         }
         if (next == null && ++free == turns) {
@@ -100,9 +107,9 @@ final class QueryThreads implements Executor, WorkBudget.Timer {
             return nowNanos;
         }
         Paused paused = new Paused(new Semaphore(0));
-        Runnable next;
+        Turn next;
         synchronized (this) {
-            waiting.add(paused);
+            waiting.add(new FairQueue.Owner(worker.caller), new Turn(worker.caller, paused));
             next = passTurn();
         }
         if (next != null) {

@@ -13,7 +13,6 @@ import dev.quorate.query.Round;
 import dev.quorate.query.ScanOperation;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,11 +24,12 @@ import org.jspecify.annotations.Nullable;
 final class QueryWorker {
     private final QueryHost host;
     private final Map<Long, QueryTask> tasks = new LinkedHashMap<>();
-    private final Map<Long, Integer> tasksByQuery = new HashMap<>();
+    private final QueryPlaces places;
     private @Nullable QueryFailure stopped;
 
     QueryWorker(QueryHost host) {
         this.host = host;
+        places = new QueryPlaces(host.ports.limits().queriesMax());
     }
 
     void requested(long execution, NodeId caller, Bytes encoded) {
@@ -45,7 +45,7 @@ final class QueryWorker {
             return;
         }
         tasks.put(execution, task);
-        tasksByQuery.merge(task.request.query(), 1, Integer::sum);
+        places.add(task.request.query());
         task.begin();
     }
 
@@ -57,8 +57,7 @@ final class QueryWorker {
                 && BuiltInQueries.isForOperators(named.name())) {
             return;
         }
-        if (tasksByQuery.size() >= host.ports.limits().queriesMax()
-                && !tasksByQuery.containsKey(request.query())) {
+        if (!places.admits(request.query())) {
             throw host.overloaded();
         }
         if (host.metadata().index() < request.catalogIndex()) {
@@ -152,8 +151,7 @@ final class QueryWorker {
     void ended(long execution) {
         QueryTask task = tasks.remove(execution);
         if (task != null) {
-            tasksByQuery.computeIfPresent(
-                    task.request.query(), (_, count) -> count == 1 ? null : count - 1);
+            places.remove(task.request.query());
             task.end();
         }
     }

@@ -283,6 +283,17 @@ public final class RunningQuery implements AutoCloseable {
         }
     }
 
+    /// Runs an action when the query is closed or cancelled.
+    public synchronized void afterEnd(Runnable action) {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        var _ = ended.whenComplete((_, _) -> action.run());
+        if (end == null) {
+            pending.add(ended);
+        } else {
+            ended.complete(true);
+        }
+    }
+
     synchronized boolean hasEnded() {
         return end != null;
     }

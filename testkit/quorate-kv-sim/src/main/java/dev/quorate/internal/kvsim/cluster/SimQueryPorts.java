@@ -60,7 +60,7 @@ public final class SimQueryPorts implements QueryPorts.Peers, SpillFiles, WorkBu
                         new QueryPorts(
                                 limits,
                                 this::onLane,
-                                this::onThread,
+                                (_, task) -> onThread(task),
                                 /* threadCount= */ 2,
                                 this,
                                 this,

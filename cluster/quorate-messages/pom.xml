@@ -17,5 +17,6 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-observation</artifactId></dependency>
   </dependencies>
 </project>

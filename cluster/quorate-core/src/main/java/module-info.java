@@ -56,6 +56,7 @@ module dev.quorate.core {
             dev.quorate.sim,
             dev.quorate.storage;
     exports dev.quorate.internal.machine to
+            dev.quorate.entities,
             dev.quorate.indexes,
             dev.quorate.kv,
             dev.quorate.node,

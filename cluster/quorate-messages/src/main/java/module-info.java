@@ -3,6 +3,8 @@ import org.jspecify.annotations.NullMarked;
 /// What nodes and clients share: the messages of entities, and locks.
 @NullMarked
 module dev.quorate.message {
+    requires micrometer.commons;
+    requires transitive micrometer.observation;
     requires static transitive org.jspecify;
     requires transitive tools.jackson.databind;
 
@@ -17,5 +19,9 @@ module dev.quorate.message {
             dev.quorate.client,
             dev.quorate.indexes,
             dev.quorate.json,
+            dev.quorate.node;
+    exports dev.quorate.internal.observation to
+            dev.quorate.client,
+            dev.quorate.entities,
             dev.quorate.node;
 }

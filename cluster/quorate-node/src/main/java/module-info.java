@@ -62,6 +62,7 @@ module dev.quorate.node {
     exports dev.quorate.internal.node.boundary to
             dev.quorate.entities;
     exports dev.quorate.internal.node.call to
+            dev.quorate.admin,
             dev.quorate.backup,
             dev.quorate.entities,
             dev.quorate.indexes,

@@ -11,6 +11,7 @@ import dev.quorate.app.cli.DevCommand;
 import dev.quorate.app.cli.DoctorCommand;
 import dev.quorate.app.cli.DrainCommand;
 import dev.quorate.app.cli.EntityCommand;
+import dev.quorate.app.cli.EraseCommand;
 import dev.quorate.app.cli.ExportCommand;
 import dev.quorate.app.cli.GroupsCommand;
 import dev.quorate.app.cli.HealthCommand;
@@ -23,6 +24,7 @@ import dev.quorate.app.cli.LockCommand;
 import dev.quorate.app.cli.LocksCommand;
 import dev.quorate.app.cli.NodesCommand;
 import dev.quorate.app.cli.OutboxCommand;
+import dev.quorate.app.cli.PurgeCommand;
 import dev.quorate.app.cli.QueriesCommand;
 import dev.quorate.app.cli.RebalanceCommand;
 import dev.quorate.app.cli.RecoverCommand;
@@ -96,6 +98,8 @@ public final class Main implements Runnable {
                     LocksCommand.class,
                     QueriesCommand.class,
                     EntityCommand.class,
+                    EraseCommand.class,
+                    PurgeCommand.class,
                     OutboxCommand.class,
                     LockCommand.class,
                     DebugCommand.class,

@@ -163,13 +163,13 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyAdminUsesTheHttpCodecAndMicrometer() {
+    void onlyAdminUsesTheHttpCodecAndMeters() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages("dev.quorate..admin..", "dev.quorate.examples..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.netty.handler.codec.http..", "io.micrometer..")
+                .resideInAnyPackage("io.netty.handler.codec.http..", "io.micrometer.core..")
                 .check(ALL);
     }
 

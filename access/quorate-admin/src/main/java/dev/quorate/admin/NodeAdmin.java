@@ -22,6 +22,7 @@ import dev.quorate.internal.admin.http.Diagnostics;
 import dev.quorate.internal.admin.http.DiagnosticsDocument;
 import dev.quorate.internal.admin.http.DoctorService;
 import dev.quorate.internal.admin.http.EntitiesService;
+import dev.quorate.internal.admin.http.ErasureService;
 import dev.quorate.internal.admin.http.EventsService;
 import dev.quorate.internal.admin.http.ForwardingService;
 import dev.quorate.internal.admin.http.GroupsService;
@@ -162,7 +163,12 @@ public final class NodeAdmin implements AutoCloseable {
                                 history,
                                 doctor,
                                 new EntitiesService(node),
-                                new RepairService(node, events::patching),
+                                new RepairService(
+                                        node,
+                                        (user, type) -> events.changing("patched", user, type)),
+                                new ErasureService(
+                                        node,
+                                        (user, type) -> events.changing("erased", user, type)),
                                 new OutboxService(node),
                                 new LocksService(node),
                                 new RedisUsersService(node),
@@ -335,7 +341,12 @@ public final class NodeAdmin implements AutoCloseable {
 
         @Override
         public SlowLogDocument slowLog() {
-            return new SlowLogDocument(node.view().self().value(), clients.slowCommands());
+            return new SlowLogDocument(
+                    node.view().self().value(),
+                    clients.slowCommands(),
+                    node.internal().entityClient().node.observer().slowRuns().stream()
+                            .map(SlowLogDocument.SlowHandler::of)
+                            .toList());
         }
 
         @Override

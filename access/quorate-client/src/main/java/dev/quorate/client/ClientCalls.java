@@ -7,11 +7,13 @@ import dev.quorate.internal.client.core.RetriedCall;
 import dev.quorate.internal.client.resp.RespValue;
 import dev.quorate.internal.client.socket.ClientDriver;
 import dev.quorate.internal.mapping.JsonSurrogates;
+import dev.quorate.internal.observation.ObservedCall;
 import dev.quorate.message.FailedWriteException;
 import dev.quorate.message.Message;
 import dev.quorate.message.Refusal;
 import dev.quorate.message.UnknownOutcomeException;
 import dev.quorate.message.UnreadableReplyException;
+import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Objects;
@@ -29,7 +31,11 @@ import org.jspecify.annotations.Nullable;
 /// Turns the calls of the core into futures, replies and exceptions. Immutable.
 ///
 /// @param codecs gives the codec at its first use, because locks need none
-record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration deadline) {
+record ClientCalls(
+        ClientDriver driver,
+        Supplier<MessageCodec> codecs,
+        Duration deadline,
+        ObservationRegistry observations) {
     ClientCalls {
         requireDeadline(deadline);
     }
@@ -42,7 +48,7 @@ record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration 
     }
 
     ClientCalls within(Duration other) {
-        return new ClientCalls(driver, codecs, other);
+        return new ClientCalls(driver, codecs, other, observations);
     }
 
     /// These calls for a service, whose commands may have untyped parts.
@@ -53,7 +59,8 @@ record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration 
                         codecs.get() instanceof DefaultCodec own
                                 ? own.allowingUntyped()
                                 : codecs.get(),
-                deadline);
+                deadline,
+                observations);
     }
 
     /// The type of a message's reply.
@@ -110,6 +117,11 @@ record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration 
 
     /// Sends a command, and waits for its reply.
     RespValue call(ClientCommand command) {
+        ObservedCall observed = command.observe(observations);
+        return observed.endAfter(() -> send(command.traced(observed)));
+    }
+
+    private RespValue send(ClientCommand command) {
         CompletableFuture<CallEnd> end = new CompletableFuture<>();
         RetriedCall call =
                 driver.get(core -> core.call(command, deadline.toNanos(), end::complete));
@@ -160,6 +172,12 @@ record ClientCalls(ClientDriver driver, Supplier<MessageCodec> codecs, Duration 
         } catch (RuntimeException invalid) {
             return CompletableFuture.failedFuture(invalid);
         }
+        ObservedCall observed = built.observe(observations);
+        return observed.endWith(() -> sendAsync(built.traced(observed), decoder));
+    }
+
+    private <R extends @Nullable Object> CompletableFuture<R> sendAsync(
+            ClientCommand built, Function<RespValue, R> decoder) {
         CompletableFuture<CallEnd> end = new CompletableFuture<>();
         CompletableFuture<R> result =
                 end.thenApplyAsync(one -> decoder.apply(valueOf(built, one)), driver.callbacks());

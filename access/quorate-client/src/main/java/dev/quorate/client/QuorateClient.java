@@ -15,6 +15,7 @@ import dev.quorate.lock.Candidacy;
 import dev.quorate.lock.Locks;
 import dev.quorate.lock.TimedLock;
 import dev.quorate.message.Message;
+import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -77,6 +78,7 @@ public final class QuorateClient implements Locks, AutoCloseable {
         private List<String> login = List.of();
         private @Nullable Supplier<SSLContext> tls;
         private @Nullable MessageCodec codec;
+        private ObservationRegistry observations = ObservationRegistry.NOOP;
         private Duration deadline = Duration.ofSeconds(10);
         private Duration session = Duration.ofSeconds(15);
 
@@ -132,6 +134,13 @@ public final class QuorateClient implements Locks, AutoCloseable {
             return this;
         }
 
+        /// Reports messages, procedures and batches to Micrometer, and passes the context of their
+        /// trace to the nodes.
+        public Builder observations(ObservationRegistry registry) {
+            observations = registry;
+            return this;
+        }
+
         /// Creates the client. Its first call opens the connections.
         public QuorateClient build() {
             MessageCodec own = codec;
@@ -140,7 +149,11 @@ public final class QuorateClient implements Locks, AutoCloseable {
             ClientCalls.requireDeadline(deadline);
             ClientEvents events = new ClientEvents();
             return new QuorateClient(
-                    new ClientCalls(ClientDriver.start(settings, tls, events), codecs, deadline),
+                    new ClientCalls(
+                            ClientDriver.start(settings, tls, events),
+                            codecs,
+                            deadline,
+                            observations),
                     events);
         }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import dev.quorate.message.Read;
 import dev.quorate.message.Write;
+import io.micrometer.observation.ObservationRegistry;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,7 +73,8 @@ class MessageJsonTest {
     @Test
     void halfASurrogatePairSurvivesUtf8() {
         String text = "\udc00😀\\\ud800";
-        ClientCalls calls = new ClientCalls(null, () -> codec, Duration.ofSeconds(1));
+        ClientCalls calls =
+                new ClientCalls(null, () -> codec, Duration.ofSeconds(1), ObservationRegistry.NOOP);
         String sent = new String(calls.encode(text)[1].getBytes(UTF_8), UTF_8);
 
         assertThat(codec.decode(sent, String.class)).isEqualTo(text);

@@ -8,6 +8,7 @@ import dev.quorate.message.UnknownOutcomeException;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +60,8 @@ public class QuorateClientAutoConfiguration {
     QuorateClient quorateClient(
             QuorateClientProperties properties,
             ObjectProvider<SslBundles> bundles,
-            ObjectProvider<MessageCodec> codec) {
+            ObjectProvider<MessageCodec> codec,
+            ObjectProvider<ObservationRegistry> observations) {
         QuorateClient.Builder builder =
                 QuorateClient.builder(
                         properties.addresses().stream()
@@ -75,6 +77,7 @@ public class QuorateClientAutoConfiguration {
         Optional.ofNullable(properties.deadline()).ifPresent(builder::deadline);
         Optional.ofNullable(properties.session()).ifPresent(builder::session);
         codec.ifAvailable(builder::codec);
+        observations.ifUnique(builder::observations);
         return builder.build();
     }
 

@@ -19,6 +19,7 @@ import dev.quorate.node.coordination.Coordination;
 import dev.quorate.service.Service;
 import dev.quorate.service.Services;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -77,6 +78,7 @@ public class QuorateNodeAutoConfiguration {
             ObjectProvider<Entity<?>> entities,
             ObjectProvider<Service<?, ?, ?>> services,
             ObjectProvider<Procedures> procedures,
+            ObjectProvider<ObservationRegistry> observations,
             ListableBeanFactory beans) {
         QuorateNodeProperties properties = temporary == null ? given : temporary.properties();
         QuorateBuilder builder =
@@ -94,6 +96,7 @@ public class QuorateNodeAutoConfiguration {
             builder.founders(properties.founders());
         }
         procedures.orderedStream().forEach(builder::procedures);
+        observations.ifUnique(builder::observations);
         PendingNode pending = builder.begin();
         // Spring's own hook waits for the end of the start, and so for the other founders
         Thread hook = new Thread(pending::close, "quorate-cancel-start");

@@ -195,7 +195,7 @@ class StarterTest {
                 "quorate.client.deadline=2m");
     }
 
-    private static String freeAddress() {
+    static String freeAddress() {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         while (true) {
             // below the ports of outgoing connections

@@ -16,6 +16,7 @@ import dev.quorate.internal.node.boundary.HandlerScope;
 import dev.quorate.internal.node.call.EntityCall;
 import dev.quorate.internal.node.call.Outcomes;
 import dev.quorate.internal.node.runtime.SystemScheduler;
+import dev.quorate.internal.observation.ObservedCall;
 import dev.quorate.internal.session.SessionKey;
 import dev.quorate.internal.types.ClusterFeature;
 import dev.quorate.internal.types.Hash64;
@@ -140,9 +141,22 @@ public final class EntityRef implements Recipient {
         } catch (EntityException invalid) {
             return CompletableFuture.failedFuture(invalid);
         }
-        CompletableFuture<Outcome> asked = send(call);
-        return GivingUp.on(
-                asked, asked.thenApply(outcome -> replyOf(call, Outcomes.applied(outcome))));
+        ObservedCall observed = observe(call);
+        return observed.endWith(() -> {
+            CompletableFuture<Outcome> asked = send(traced(call, observed));
+            return GivingUp.on(
+                    asked, asked.thenApply(outcome -> replyOf(call, Outcomes.applied(outcome))));
+        });
+    }
+
+    private ObservedCall observe(EntityCall<?> call) {
+        return client.node
+                .observer()
+                .begin(ObservedCall.Work.CALL, type.name(), call.request().message());
+    }
+
+    private EntityCall<?> traced(EntityCall<?> call, ObservedCall observed) {
+        return call.traced(client.node.observer().carried(observed.trace()));
     }
 
     private <R extends @Nullable Object> EntityCall<R> callOf(Message<R> message) {
@@ -182,8 +196,11 @@ public final class EntityRef implements Recipient {
     /// Like [#ask], and also returns the position from which changes can be watched.
     public <R extends @Nullable Object> Reading<R> askWithPosition(Read<R> message) {
         EntityCall<R> call = callOf(message);
-        Reading<Outcome.Applied> read = positioned(() -> send(call));
-        return new Reading<R>(replyOf(call, read.reply()), read.position());
+        ObservedCall observed = observe(call);
+        return observed.endAfter(() -> {
+            Reading<Outcome.Applied> read = positioned(() -> send(traced(call, observed)));
+            return new Reading<R>(replyOf(call, read.reply()), read.position());
+        });
     }
 
     /// Reads again if the vShard has moved meanwhile: the index could belong to either log.

@@ -15,6 +15,7 @@ import dev.quorate.internal.node.query.QueryHost;
 import dev.quorate.internal.node.query.QueryOptions;
 import dev.quorate.internal.node.query.RunningQuery;
 import dev.quorate.internal.node.query.ValidatedOpen;
+import dev.quorate.internal.observation.ObservedCall;
 import dev.quorate.internal.query.BoundedOperation;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.query.Gathered;
@@ -211,13 +212,22 @@ public final class Queries {
     @SuppressWarnings("unchecked") // its requests and results are those of the operation
     public <Q, P> Gathered<P> gatherPartial(GatherOperation<?, Q, P> operation, Q request) {
         if (operation instanceof BoundedOperation<?, ?, ?> bounded) {
-            return attempt((BoundedOperation<?, Q, P>) bounded, request);
+            return observe(bounded.general().name())
+                    .endAfter(() -> attempt((BoundedOperation<?, Q, P>) bounded, request));
         }
         if (options.consistency == QueryOptions.Consistency.ONE_MOMENT
                 && options.snapshot == null) {
             return job(
                     job -> new Gathered.Complete<>(job.gather(operation, request), job.receipt()));
         }
+        return observe(operation.name()).endAfter(() -> scatter(operation, request));
+    }
+
+    private ObservedCall observe(String name) {
+        return options.observer.begin(ObservedCall.Work.QUERY, "", name);
+    }
+
+    private <Q, P> Gathered<P> scatter(GatherOperation<?, Q, P> operation, Q request) {
         try (RunningQuery query = begin(operation.name(), deadlineNanos(Shards.DEFAULT_DEADLINE))) {
             RunningQuery.Scattered scattered =
                     query.await(query.scatter(query.named(operation, request)));
@@ -248,7 +258,7 @@ public final class Queries {
                 || options.consistency == QueryOptions.Consistency.ONE_MOMENT) {
             throw new IllegalStateException("gatherAsync cannot read one moment: use gather");
         }
-        CompletableFuture<P> result = new CompletableFuture<>();
+        CompletableFuture<P> result = observe(operation.name()).endWith(CompletableFuture::new);
         try {
             requireMayRead();
             RunningQuery query =
@@ -407,25 +417,39 @@ public final class Queries {
 
     /// Runs a job with a name for `quorate queries`.
     public <R> R job(String name, Function<Job, R> body) {
-        return restarting(
-                name,
-                (query, job) -> {
-                    try (query) {
-                        R result = body.apply(job);
-                        query.reportLaterScans();
-                        return result;
-                    }
-                });
+        return observe(name)
+                .endAfter(() ->
+                        restarting(
+                                name,
+                                (query, job) -> {
+                                    try (query) {
+                                        R result = body.apply(job);
+                                        query.reportLaterScans();
+                                        return result;
+                                    }
+                                }));
     }
 
     /// Like [#job], for a body that ends with a stream of the job. The job lasts until the returned
     /// stream ends or is closed; once it has a row, it is not restarted.
     public <R> Stream<R> streamJob(String name, Function<Job, Stream<R>> body) {
+        ObservedCall observed = observe(name);
+        try {
+            return streamJob(name, body, observed);
+        } catch (RuntimeException | Error failure) {
+            observed.end(failure);
+            throw failure;
+        }
+    }
+
+    private <R> Stream<R> streamJob(
+            String name, Function<Job, Stream<R>> body, ObservedCall observed) {
         return restarting(
                 name,
                 (query, job) -> {
                     Iterator<R> rows = body.apply(job).iterator();
                     var _ = rows.hasNext();
+                    query.afterEnd(() -> observed.end(null));
                     return streamOf(
                                     new Iterator<R>() {
                                         @Override
@@ -438,6 +462,7 @@ public final class Queries {
                                                 query.reportLaterScans();
                                                 return false;
                                             } catch (QueryFailure failure) {
+                                                observed.end(failure);
                                                 query.close();
                                                 throw rejected(failure);
                                             }

@@ -3,8 +3,13 @@ package dev.quorate.node;
 import dev.quorate.api.ClusterRole;
 import dev.quorate.api.StateMachineFactory;
 import dev.quorate.entity.Entity;
+import dev.quorate.entity.Erased;
 import dev.quorate.entity.Tasks;
+import dev.quorate.internal.entity.wire.ErasedKeys;
 import dev.quorate.internal.node.AssembledNode;
+import dev.quorate.internal.node.EntityErasure;
+import dev.quorate.internal.node.boundary.HandlerScope;
+import dev.quorate.internal.node.call.BodyScope;
 import dev.quorate.internal.node.call.EntityHost;
 import dev.quorate.internal.node.identity.ClusterSecurity;
 import dev.quorate.internal.node.snapshot.BulkTransfer;
@@ -35,6 +40,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 
@@ -148,7 +154,7 @@ public final class Quorate implements Cluster, AutoCloseable {
     /// Queries over many vShards, with the default options.
     @Override
     public Queries queries() {
-        return internal().queries();
+        return internal().observedQueries();
     }
 
     /// Offers transactions and queries to clients, in place of earlier ones. Call it before the
@@ -178,6 +184,30 @@ public final class Quorate implements Cluster, AutoCloseable {
     /// All entities of a type.
     public EntitySet entities(Entity<?> type) {
         return internal().entityClient().all(type);
+    }
+
+    /// Erases an entity, without running a handler: its value, collections, timer, messages and
+    /// tasks, the messages that wait for it, and the results that idempotency keys keep. It is not
+    /// atomic: after an exception, call it again. The nodes' files have the data until `quorate
+    /// purge`.
+    public Erased erase(Entity<?> type, String key) {
+        return erase(new ErasedKeys(List.of(type.name()), key, /* isPrefix= */ false));
+    }
+
+    /// Like [#erase(Entity, String)], for all entities whose keys begin with a text.
+    ///
+    /// @param types none for all
+    /// @throws IllegalArgumentException if the prefix is empty
+    public Erased erasePrefix(String prefix, Entity<?>... types) {
+        return erase(
+                new ErasedKeys(
+                        Stream.of(types).map(Entity::name).toList(), prefix, /* isPrefix= */ true));
+    }
+
+    private Erased erase(ErasedKeys keys) {
+        HandlerScope.requireOutside();
+        BodyScope.requireOutside();
+        return new EntityErasure(internal().entityClient(), keys).run();
     }
 
     /// Access to a service that the nodes of this cluster host ([dev.quorate.service.Services]).

@@ -12,6 +12,7 @@ import dev.quorate.node.coordination.Catalog;
 import dev.quorate.node.coordination.ClusterMetadata;
 import dev.quorate.node.directory.StartRefused;
 import dev.quorate.service.Services;
+import io.micrometer.observation.ObservationRegistry;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class QuorateBuilder {
     private final Map<String, String> settings = new TreeMap<>();
     private @Nullable StateMachineFactory machines;
     private @Nullable Procedures procedures;
+    private ObservationRegistry observations = ObservationRegistry.NOOP;
     private final List<Appliers.Registration> appliers = new ArrayList<>();
 
     QuorateBuilder(Path directory) {
@@ -89,6 +91,13 @@ public final class QuorateBuilder {
     /// two with one name, the later one counts.
     public QuorateBuilder procedures(Procedures offered) {
         procedures = procedures == null ? offered : procedures.and(offered);
+        return this;
+    }
+
+    /// Reports calls, handlers, transactions, procedures, queries, deliveries and tasks to
+    /// Micrometer, whose handlers turn them into timers and spans.
+    public QuorateBuilder observations(ObservationRegistry registry) {
+        observations = registry;
         return this;
     }
 
@@ -148,11 +157,13 @@ public final class QuorateBuilder {
                             + " set cluster.name, cluster.secret-file and cluster.founders");
         }
         Procedures offered = procedures;
+        ObservationRegistry registry = observations;
         List<Appliers.Registration> given = List.copyOf(appliers);
         return PendingNode.begin(
                 config,
                 program,
                 node -> {
+                    node.internal().entityClient().node.observer().reportTo(registry);
                     node.internal().startAppliers(given);
                     if (offered != null) {
                         node.register(offered);

@@ -8,18 +8,20 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/// `quorate slowlog`: the commands of Redis clients that took long.
+/// `quorate slowlog`: the commands and handlers that took long.
 @Command(
         name = "slowlog",
         description = {
-            "Shows the latest slow commands of Redis clients on all nodes, and where their time"
-                    + " went.",
-            "WAITED is the time before a write was in the log of its group's leader, LOG the time"
-                    + " until a majority had it on disk, and APPLY the time until it was executed.",
+            "Shows the latest slow commands and handlers on all nodes, and where their time went.",
+            "For a handler, WAITED is the time before it began.",
+            "For a command, WAITED is the time before a write was in the log of its group's leader,"
+                + " LOG the time until a majority had it on disk, and APPLY the time until it was"
+                + " executed.",
             "The settings redis.slowlog-threshold and redis.slowlog-length decide what is kept."
                     + " The output has keys and values, so it needs the role operator.",
         })
@@ -52,13 +54,47 @@ public final class SlowLogCommand implements Callable<Integer> {
                         answer.commands().stream().map(one -> new Row(answer.node(), one)))
                 .sorted(Comparator.comparing((Row row) -> row.command().time()).reversed())
                 .forEach(row -> rows.add(cells(row)));
+        String commands = rows.size() == 1 ? "" : SecurityTables.table(rows);
+        String handlers = tableOfHandlers(answers);
         StringBuilder text =
                 new StringBuilder(
-                        rows.size() == 1
-                                ? "There are no slow commands.\n"
-                                : SecurityTables.table(rows));
+                        commands
+                                + (commands.isEmpty() || handlers.isEmpty() ? "" : "\n")
+                                + handlers);
+        if (text.isEmpty()) {
+            text.append("There are no slow commands or handlers.\n");
+        }
         errors.forEach(error -> text.append("note: ").append(error).append('\n'));
         return text.toString();
+    }
+
+    private static String tableOfHandlers(List<SlowLogDocument> answers) {
+        List<List<String>> rows =
+                answers.stream()
+                        .flatMap(answer ->
+                                answer.handlers().stream()
+                                        .map(one ->
+                                                List.of(
+                                                        one.time(),
+                                                        millis(one.durationMicros()),
+                                                        millis(one.waitMicros()),
+                                                        "n" + answer.node(),
+                                                        one.kind()
+                                                                + " "
+                                                                + (one.type() + " " + one.message())
+                                                                        .strip(),
+                                                        one.key().isEmpty()
+                                                                ? "-"
+                                                                : printable(one.key()),
+                                                        one.traceId().isEmpty()
+                                                                ? "-"
+                                                                : one.traceId())))
+                        .sorted(
+                                Comparator.comparing((List<String> row) -> row.getFirst())
+                                        .reversed())
+                        .collect(Collectors.toCollection(ArrayList::new));
+        rows.addFirst(List.of("TIME", "TOOK", "WAITED", "NODE", "CODE", "KEY", "TRACE"));
+        return rows.size() == 1 ? "" : SecurityTables.table(rows);
     }
 
     private static List<String> cells(Row row) {

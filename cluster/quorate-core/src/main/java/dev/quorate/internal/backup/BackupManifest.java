@@ -4,6 +4,7 @@ import dev.quorate.internal.metadata.ClosedState;
 import dev.quorate.internal.metadata.MetadataCodec;
 import dev.quorate.internal.metadata.ServiceVersions;
 import dev.quorate.internal.read.ExportRequest;
+import dev.quorate.internal.types.ClusterFeature;
 import dev.quorate.metadata.CatalogHistory;
 import dev.quorate.metadata.ClientChange;
 import dev.quorate.metadata.MetadataView;
@@ -58,6 +59,9 @@ public record BackupManifest(
     private static final Pattern VERSIONED =
             Pattern.compile("(?:" + TABLES + ")?(?:entity|service) (.+) in version (\\d{1,9})");
 
+    /// Rows with the contexts of traces, and results that name their entities or are erased.
+    private static final String TRACED_ENTITIES = "entities of cluster version 8";
+
     /// Stands for the manifest that backups of earlier releases lack.
     public static final BackupManifest OF_STORE =
             new BackupManifest(
@@ -77,6 +81,7 @@ public record BackupManifest(
         }
         if (ofMachines.contains(ExportRequest.ENTITIES)) {
             formats.add("entities of cluster version 7");
+            formats.add(TRACED_ENTITIES);
         }
         return List.copyOf(formats);
     }
@@ -152,7 +157,10 @@ public record BackupManifest(
 
     /// The formats that the data of a cluster may have, from those of its machines.
     public static List<String> formatsIn(MetadataView view, List<String> ofMachines) {
-        return formatsOf(usedIn(view, ofMachines));
+        return formatsOf(usedIn(view, ofMachines)).stream()
+                .filter(one ->
+                        !one.equals(TRACED_ENTITIES) || ClusterFeature.TRACES.isIn(view.version()))
+                .toList();
     }
 
     /// Whether both are equal, apart from the numbers that were issued.

@@ -316,6 +316,7 @@ public final class NodeCore {
                 registry.shareChanged(group, isOver);
             }
             case NodeInput.JournalPressed() -> registry.compact();
+            case NodeInput.Purge purge -> registry.purge(purge);
             case NodeInput.DiskMeasured(var space) -> reserve.measured(space, registry);
             case NodeInput.LoadMeasured(NodeLoad load) -> report(load);
             case NodeInput.TurnedAway notice -> removals.received(notice);

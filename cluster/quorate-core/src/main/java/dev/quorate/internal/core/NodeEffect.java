@@ -204,6 +204,10 @@ public sealed interface NodeEffect {
     /// Returns the space that the journal does not need to the file system.
     record ShrinkJournal() implements ForJournal {}
 
+    /// Rewrites the journal's files without the records that are not needed. A repetition with the
+    /// same number changes nothing.
+    record PurgeJournal(long number) implements ForJournal {}
+
     /// Takes a snapshot of the state machine for followers to fetch. Completed by
     /// [NodeInput.SnapshotTaken] or [NodeInput.SnapshotFailed].
     record TakeSnapshot(GroupId group) implements ForStateMachine {}

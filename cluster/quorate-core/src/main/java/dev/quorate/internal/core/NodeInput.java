@@ -26,6 +26,7 @@ import dev.quorate.types.NodeId;
 import dev.quorate.types.ReplicaId;
 import dev.quorate.types.VShardId;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /// All inputs of a node.
@@ -318,6 +319,13 @@ public sealed interface NodeInput {
 
     /// All appliers that the node was started with have passed an index of group 0 (rule H3).
     record CatalogApplied(long index) implements NodeInput {}
+
+    /// Removes the entries before an index from the log of each group, once its state machine holds
+    /// them durably, also if a follower still needs them (rule V12). It must be repeated until
+    /// then.
+    ///
+    /// @param number unless it is 0, a [NodeEffect.PurgeJournal] follows
+    record Purge(SortedMap<GroupId, Long> before, long number) implements NodeInput {}
 
     /// What this node has measured in the last seconds.
     record LoadMeasured(NodeLoad load) implements NodeInput {}

@@ -20,6 +20,7 @@ import dev.quorate.types.ReplicaId;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -231,6 +232,24 @@ final class ReplicaRegistry implements GroupHost {
             metadata.save(zero, 1);
         }
         replicas.all().forEach(group -> step(group, new RaftInput.Compact()));
+    }
+
+    /// See [NodeInput.Purge].
+    void purge(NodeInput.Purge purge) {
+        boolean isTrimmed = true;
+        for (Map.Entry<GroupId, Long> before : purge.before().entrySet()) {
+            GroupReplica group = replicas.find(before.getKey());
+            if (group != null && group.raft().compacted().index() < before.getValue() - 1) {
+                isTrimmed = false;
+                if (group.works()) {
+                    turn.emit(new NodeEffect.FlushState(group.id()));
+                    step(group, new RaftInput.Trim(before.getValue()));
+                }
+            }
+        }
+        if (isTrimmed && purge.number() != 0) {
+            turn.emit(new NodeEffect.PurgeJournal(purge.number()));
+        }
     }
 
     // ---- time ----------------------------------------------------------------------------------

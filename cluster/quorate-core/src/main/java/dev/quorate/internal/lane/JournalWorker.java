@@ -65,6 +65,10 @@ public final class JournalWorker implements LaneWorker<List<ForJournal>> {
     private volatile JournalPosition end = JournalPosition.UNKNOWN;
     private volatile long commits;
 
+    // the numbers of the last purge that has begun, and that has ended
+    private long purge;
+    private volatile long purged;
+
     /// @param replicas updated together with the journal, always before a new replica is
     ///   acknowledged
     public JournalWorker(
@@ -83,6 +87,11 @@ public final class JournalWorker implements LaneWorker<List<ForJournal>> {
     /// End of what this process has written and forced. Any thread.
     public JournalPosition end() {
         return end;
+    }
+
+    /// The number of the last [NodeEffect.PurgeJournal] that has ended. Any thread.
+    public long purged() {
+        return purged;
     }
 
     /// Number of commits. Any thread.
@@ -177,6 +186,15 @@ public final class JournalWorker implements LaneWorker<List<ForJournal>> {
             }
             case ReadLog read -> reads.add(read);
             case NodeEffect.ShrinkJournal() -> idleWork |= logs.shrink();
+            case NodeEffect.PurgeJournal(long number) -> {
+                if (number != purge) {
+                    purge = number;
+                    logs.beginPurge();
+                } else if (!logs.isPurging()) {
+                    purged = number;
+                }
+                idleWork = true;
+            }
         }
         return bytes;
     }

@@ -85,6 +85,15 @@ public interface LogStore {
         return false;
     }
 
+    /// Begins to replace all files that may have records which are not needed. Commits and [#idle]
+    /// do the work.
+    default void beginPurge() {}
+
+    /// Whether that has not ended.
+    default boolean isPurging() {
+        return false;
+    }
+
     /// Does one part of the work for idle times.
     ///
     /// @return whether there is more to do

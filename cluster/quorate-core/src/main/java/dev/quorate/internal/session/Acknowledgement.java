@@ -11,6 +11,10 @@ import dev.quorate.types.MalformedBytes;
 ///
 /// @param seriesHigh with `seriesLow`, the client's id in the keys of these writes
 public record Acknowledgement(long seriesHigh, long seriesLow, long upTo) {
+    /// Of no series. It is applied like a tick, which removes the results that have expired; from
+    /// cluster version 8 on.
+    public static final Acknowledgement TICK = new Acknowledgement(0, 0, 1);
+
     public Acknowledgement {
         if (upTo < 1 || upTo > SessionKey.NUMBER_MAX) {
             throw new MalformedBytes("not the number of a write: " + upTo);

@@ -300,7 +300,10 @@ public final class SessionedMachine {
             return;
         }
         SessionKey fence = sessions.acknowledge(upTo, forget);
-        if (fence == null) {
+        if (upTo.equals(Acknowledgement.TICK)) {
+            forget.addAll(shards.changed());
+            batch.command(entry, Bytes.EMPTY, null);
+        } else if (fence == null) {
             batch.answer(Bytes.EMPTY);
         } else {
             forget.addAll(shards.changed());

@@ -31,7 +31,13 @@ public enum ClusterFeature {
     CATALOG_WRITES(ClusterVersion.V8),
 
     /// Listings and patches of entities by an operator.
-    ENTITY_REPAIRS(ClusterVersion.V8);
+    ENTITY_REPAIRS(ClusterVersion.V8),
+
+    /// Requests, messages and tasks that carry the context of a trace.
+    TRACES(ClusterVersion.V8),
+
+    /// The erasure of entities, kept results of transactions that name their entities, and purges.
+    ERASURE(ClusterVersion.V8);
 
     private final int since;
 

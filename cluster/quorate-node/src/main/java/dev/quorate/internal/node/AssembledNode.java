@@ -93,9 +93,11 @@ public final class AssembledNode implements ServedCluster {
     private final Sequences sequences;
     private final TransactionClient transactionClient;
     private final Queries queries;
+    private final Queries observedQueries;
     private final ClusterMetadata metadata;
     private final HealthMonitor health;
     private final EntityClient entities;
+    private final NodePurge purge;
     private final RemoteParts remote;
     private volatile Map<String, Procedure> procedures = Map.of();
 
@@ -112,22 +114,12 @@ public final class AssembledNode implements ServedCluster {
         sequences = new Sequences(parts.groupZero(), parts.boot());
         gateway = parts.gateway().completingOn(new CallbackThreads(parts.boundary()));
         shards = new LocalShards(gateway, parts.view(), parts.loadMeter(), parts.transactions());
-        ClientNode client =
-                new ClientNode(
-                        parts.boot().node(),
-                        parts.transactions(),
-                        gateway.scheduler(),
-                        this::group,
-                        factory,
-                        parts.rolloutGate(),
-                        parts.serviceBudget()::excess,
-                        this::version,
-                        () -> view().groupOfVShard(),
-                        parts.boundary().code(),
-                        parts.minDeadline());
+        ClientNode client = clientOf(factory);
         transactionClient = new TransactionClient(client);
         entities = new EntityClient(this, client, shards.session(), parts.groupZero());
+        purge = new NodePurge(entities, parts.gateway(), parts.purgeParts());
         queries = new Queries(parts.queries(), transactionClient, defaultsOf(client));
+        observedQueries = queries.with(options -> options.observer = parts.observer);
         BudgetGate budget = new BudgetGate(parts.serviceBudget(), shards, gateway.scheduler());
         // the replies of entities reach a listener without code of the application, so without a
         // thread
@@ -354,6 +346,16 @@ public final class AssembledNode implements ServedCluster {
         return remote;
     }
 
+    /// The queries of the application. Those of the node's own work are not observed.
+    public Queries observedQueries() {
+        return observedQueries;
+    }
+
+    /// Removes erased data from the files of this node.
+    public NodePurge purge() {
+        return purge;
+    }
+
     /// The entities, for the admin interface.
     public EntityClient entityClient() {
         return entities;
@@ -576,6 +578,22 @@ public final class AssembledNode implements ServedCluster {
         parts.close();
         Optional.ofNullable(entities.node.entities()).ifPresent(EntityHost::close);
         parts.boundary().awaitTasks(System.nanoTime() + leftNanos);
+    }
+
+    private ClientNode clientOf(StateMachineFactory factory) {
+        return new ClientNode(
+                parts.boot().node(),
+                parts.transactions(),
+                gateway.scheduler(),
+                this::group,
+                factory,
+                parts.rolloutGate(),
+                parts.serviceBudget()::excess,
+                this::version,
+                () -> view().groupOfVShard(),
+                parts.boundary().code(),
+                parts.minDeadline(),
+                parts.observer);
     }
 
     private static QueryOptions defaultsOf(ClientNode client) {

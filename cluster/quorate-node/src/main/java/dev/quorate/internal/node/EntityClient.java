@@ -99,7 +99,8 @@ public final class EntityClient {
     /// See [dev.quorate.node.Quorate#entities].
     public EntitySet all(Entity<?> type) {
         EntityCall.hosted(node.machines(), type.name());
-        return new EntitySet(node, type, Objects.requireNonNull(cluster.queries()));
+        return new EntitySet(
+                node, type, queries().with(options -> options.observer = node.observer()));
     }
 
     /// An entity as JSON, with at most so many elements of each collection.
@@ -211,7 +212,7 @@ public final class EntityClient {
         return found;
     }
 
-    private EntityHost host() {
+    EntityHost host() {
         EntityHost host = node.entities();
         if (host == null) {
             throw new EntityException(

@@ -12,6 +12,7 @@ import dev.quorate.internal.lane.MetadataWorker;
 import dev.quorate.internal.metadata.NodeBoot;
 import dev.quorate.internal.metadata.Upgrade;
 import dev.quorate.internal.node.boundary.NodeBoundary;
+import dev.quorate.internal.node.call.CallObserver;
 import dev.quorate.internal.node.call.MinDeadline;
 import dev.quorate.internal.node.call.RolloutGate;
 import dev.quorate.internal.node.config.Settings;
@@ -63,6 +64,7 @@ import dev.quorate.internal.node.supervision.Subsystems;
 import dev.quorate.internal.node.transaction.JobRunner;
 import dev.quorate.internal.node.transaction.TransactionRunner;
 import dev.quorate.internal.placement.ClusterLoad;
+import dev.quorate.internal.storage.snapshot.SnapshotStore;
 import dev.quorate.internal.swim.Incarnation;
 import dev.quorate.internal.swim.Members;
 import dev.quorate.internal.swim.SwimConfig;
@@ -87,6 +89,7 @@ import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -109,6 +112,7 @@ final class NodeParts {
 
     private final long startedNanos = System.nanoTime();
     private final MinDeadline minDeadline;
+    final CallObserver observer;
     private final NodeBoundary boundary = new NodeBoundary(System::nanoTime);
     private final Health health = new Health();
     private final TurnThread turns = new TurnThread();
@@ -139,6 +143,7 @@ final class NodeParts {
     private final Subsystems subsystems;
     private final StatusReporter reporter;
     private volatile boolean started;
+    private @Nullable SnapshotStore snapshotStore;
     private final Duration drain;
     private final NodeDirectory directory;
     private final AtomicBoolean dismissal = new AtomicBoolean();
@@ -158,6 +163,7 @@ final class NodeParts {
         catalog = begun.catalog();
         health.move(firstState(begun));
         view = new ViewTracker(catalog.cluster(), catalog.self());
+        observer = start.observer(view::version);
         port = new MetadataPort(view, boundary);
         appliers = new Appliers(port, System::nanoTime);
         copyGuard = start.copyGuard();
@@ -324,6 +330,7 @@ final class NodeParts {
     private Snapshots startSnapshots(NodeStart start, Begun begun, SnapshotTransfer transfer) {
         OpenSnapshots store = start.openSnapshots(begun);
         register("snapshots", store::close, store::trouble);
+        snapshotStore = store.store();
         Snapshots snapshots = Snapshots.start(catalog.self(), store.store(), transfer, mailbox);
         register("transfers", snapshots::close, "snapshots");
         return snapshots;
@@ -460,6 +467,22 @@ final class NodeParts {
         return host;
     }
 
+    NodePurge.Parts purgeParts() {
+        return new NodePurge.Parts(
+                () -> replicas().stream().map(GroupStatus::group).toList(),
+                mailbox::post,
+                journal::purged,
+                this::filesWithOldStates);
+    }
+
+    private String filesWithOldStates() {
+        String[] copies = directory.replaced().toFile().list();
+        if (copies != null && copies.length > 0) {
+            return "an operator to delete the copies of repaired states in " + directory.replaced();
+        }
+        return Objects.requireNonNull(snapshotStore).dropIdle() ? "" : "the transfer of a snapshot";
+    }
+
     MinDeadline minDeadline() {
         return minDeadline;
     }
@@ -470,7 +493,8 @@ final class NodeParts {
 
     private RolloutGate startRolloutGate(StateMachineFactory factory) {
         RolloutGate upgrade =
-                new RolloutGate(port, boot(), factory, SystemScheduler.INSTANCE, minDeadline);
+                new RolloutGate(
+                        port, boot(), factory, SystemScheduler.INSTANCE, minDeadline, observer);
         upgrade.start();
         if (!factory.versions().isEmpty()) {
             serviceBudget.start();

@@ -19,6 +19,7 @@ import dev.quorate.internal.lane.StateStore;
 import dev.quorate.internal.metadata.EmptyStandby;
 import dev.quorate.internal.metadata.MetadataCodec;
 import dev.quorate.internal.node.address.Addresses;
+import dev.quorate.internal.node.call.CallObserver;
 import dev.quorate.internal.node.call.EntityHost;
 import dev.quorate.internal.node.call.MinDeadline;
 import dev.quorate.internal.node.call.ResultLimits;
@@ -77,6 +78,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -148,6 +150,11 @@ public final class NodeStart {
 
     MinDeadline minDeadline() {
         return new MinDeadline(config.minDeadline());
+    }
+
+    CallObserver observer(IntSupplier clusterVersion) {
+        QuorateConfig.SlowLogSettings slowLog = config.doors().slowLog();
+        return new CallObserver(slowLog.threshold(), slowLog.length(), clusterVersion);
     }
 
     OpenJournal openJournal() {

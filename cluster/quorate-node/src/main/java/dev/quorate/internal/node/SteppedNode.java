@@ -7,6 +7,7 @@ import dev.quorate.internal.core.NodeInput;
 import dev.quorate.internal.metadata.ClosedState;
 import dev.quorate.internal.metadata.NodeBoot;
 import dev.quorate.internal.node.boundary.NodeBoundary;
+import dev.quorate.internal.node.call.CallObserver;
 import dev.quorate.internal.node.call.ClientNode;
 import dev.quorate.internal.node.call.EntityHost;
 import dev.quorate.internal.node.call.MinDeadline;
@@ -42,6 +43,7 @@ import dev.quorate.types.ClusterId;
 import dev.quorate.types.GroupId;
 import dev.quorate.types.NodeId;
 import dev.quorate.types.VShardId;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +67,10 @@ public final class SteppedNode implements ServedCluster {
     private final ViewTracker tracker;
     private final MetadataPort zero;
     private final RequestGateway gateway;
+
+    /// Gets the work of the application.
+    public final CallObserver observer = new CallObserver(Duration.ofDays(1), 0, this::version);
+
     private final JobRunner transactions;
     private final Shards shards;
     private final LoadMeter load;
@@ -219,7 +225,12 @@ public final class SteppedNode implements ServedCluster {
     public RolloutGate startServices(long bootEpoch, StateMachineFactory machines) {
         RolloutGate upgrade =
                 new RolloutGate(
-                        zero, new NodeBoot(self, bootEpoch), machines, scheduler, MinDeadline.NONE);
+                        zero,
+                        new NodeBoot(self, bootEpoch),
+                        machines,
+                        scheduler,
+                        MinDeadline.NONE,
+                        observer);
         upgrade.start();
         this.bootEpoch = bootEpoch;
         versions = upgrade;
@@ -254,6 +265,11 @@ public final class SteppedNode implements ServedCluster {
         entities = host;
         return new EntityClient(
                 this, clientOf(host), new Session(shards, scheduler, scheduler::randomId), zero);
+    }
+
+    /// Creates the purge of this node, which hosts these entities.
+    public NodePurge newPurge(EntityClient client, NodePurge.Parts parts) {
+        return new NodePurge(client, gateway, parts);
     }
 
     /// Creates the [#remoteParts], once, after [#startServices] and before a listener.
@@ -304,7 +320,8 @@ public final class SteppedNode implements ServedCluster {
                 this::version,
                 () -> view().groupOfVShard(),
                 gateway.boundary().code(),
-                MinDeadline.NONE);
+                MinDeadline.NONE,
+                observer);
     }
 
     /// Starts the queries of this node, once.

@@ -167,6 +167,7 @@ public final class RemoteData {
             WriteId id,
             @Nullable IdempotencyKey idempotencyKey,
             boolean yields,
+            String trace,
             Duration limit) {
         return guarded(() -> {
             if (messages.isEmpty() || messages.size() > BATCH_MAX) {
@@ -179,6 +180,7 @@ public final class RemoteData {
                     messages.stream().map(one -> targetOf(one.type()).inTransaction(one)).toList(),
                     new RemoteTransactions.Identity(
                             checked(id), idempotencyKey, () -> digestOf(messages), yields),
+                    trace,
                     limit);
         });
     }
@@ -200,9 +202,10 @@ public final class RemoteData {
             WriteId id,
             @Nullable IdempotencyKey idempotencyKey,
             boolean yields,
+            String trace,
             Duration limit) {
-        return guarded(
-                () -> transactions.call(name, json, checked(id), idempotencyKey, yields, limit));
+        return guarded(() ->
+                transactions.call(name, json, checked(id), idempotencyKey, yields, trace, limit));
     }
 
     /// `Q.CHANGES`.

@@ -119,11 +119,12 @@ final class RemoteEntity implements RemoteTarget {
             BiFunction<Bytes, Duration, CompletableFuture<Outcome>> send) {
         EntityCall<?> call =
                 EntityCall.of(
-                        node.machines(),
-                        entity,
-                        message.key(),
-                        decode(message),
-                        idempotencyKey == null ? null : idempotencyKey.once());
+                                node.machines(),
+                                entity,
+                                message.key(),
+                                decode(message),
+                                idempotencyKey == null ? null : idempotencyKey.once())
+                        .traced(node.observer().carried(message.trace()));
         return node.versions()
                 .<Outcome>whenActive(
                         call.need(),
@@ -150,7 +151,8 @@ final class RemoteEntity implements RemoteTarget {
     public CompletableFuture<PositionedRead> read(
             RemoteMessage message, EntityRequest.Caller caller, Duration limit) {
         EntityCall<?> call =
-                EntityCall.of(node.machines(), entity, message.key(), decode(message), null);
+                EntityCall.of(node.machines(), entity, message.key(), decode(message), null)
+                        .traced(node.observer().carried(message.trace()));
         CompletableFuture<PositionedRead> asked =
                 PositionedRead.of(
                         cluster,

@@ -4,6 +4,7 @@ import dev.quorate.entity.EntityException;
 import dev.quorate.entity.EntityLimits;
 import dev.quorate.internal.entity.EntityChecks;
 import dev.quorate.internal.json.ClientJson;
+import dev.quorate.internal.observation.TraceText;
 import dev.quorate.internal.types.PrintableText;
 import dev.quorate.types.Bytes;
 import java.util.Set;
@@ -14,7 +15,16 @@ import org.jspecify.annotations.Nullable;
 /// @param type the name of the entity type or service
 /// @param name the simple name of the message's class
 /// @param isWrite what the client has declared, and has the right for
-public record RemoteMessage(String type, String key, String name, Bytes json, boolean isWrite) {
+/// @param trace see [dev.quorate.internal.observation.TraceText]
+public record RemoteMessage(
+        String type, String key, String name, Bytes json, boolean isWrite, String trace) {
+    /// The same message within a trace, unless the client's text for that is invalid.
+    public RemoteMessage traced(String context) {
+        return context.isEmpty()
+                ? this
+                : new RemoteMessage(type, key, name, json, isWrite, TraceText.checked(context));
+    }
+
     /// Decodes the JSON of a message with this name.
     ///
     /// @throws RemoteError if it is none

@@ -8,12 +8,15 @@ import dev.quorate.internal.entity.EntityChecks;
 import dev.quorate.internal.entity.StoredType;
 import dev.quorate.internal.entity.wire.EntityResult;
 import dev.quorate.internal.node.GivingUp;
+import dev.quorate.internal.node.call.CallObserver;
 import dev.quorate.internal.node.call.ClientNode;
 import dev.quorate.internal.node.call.Procedure;
 import dev.quorate.internal.node.call.body.BodyProfile;
 import dev.quorate.internal.node.call.body.KeptResult;
 import dev.quorate.internal.node.call.body.TransactionCalls;
 import dev.quorate.internal.node.runtime.CallbackThreads;
+import dev.quorate.internal.observation.ObservedCall;
+import dev.quorate.internal.observation.TraceText;
 import dev.quorate.internal.service.ServiceAnswer;
 import dev.quorate.internal.types.Hash64;
 import dev.quorate.internal.types.PrintableText;
@@ -113,18 +116,62 @@ final class RemoteTransactions {
             List<String> keys,
             List<Function<Transaction, Bytes>> steps,
             Identity id,
+            String trace,
             Duration limit) {
         long endNanos = node.scheduler().nanos() + limit.toNanos();
+        CallObserver.Subject subject = subjectOf("batch", trace);
+        ObservedCall call = node.observer().begin(subject);
         Function<Transaction, List<Bytes>> body =
-                tx -> steps.stream().map(step -> step.apply(tx)).toList();
-        return spawn(
-                starts,
+                node.observer()
+                        .around(
+                                subject,
+                                call,
+                                tx -> steps.stream().map(step -> step.apply(tx)).toList());
+        return endWith(
+                call,
                 () ->
-                        inTurn(
-                                id,
-                                "batch",
-                                keys,
-                                () -> transact("batch", id, keys, body, node.until(endNanos))));
+                        spawn(
+                                starts,
+                                () ->
+                                        inTurn(
+                                                id,
+                                                "batch",
+                                                keys,
+                                                () ->
+                                                        transact(
+                                                                "batch",
+                                                                id,
+                                                                keys,
+                                                                body,
+                                                                node.until(endNanos)))));
+    }
+
+    private static CallObserver.Subject subjectOf(String name, String trace) {
+        return new CallObserver.Subject(
+                ObservedCall.Work.PROCEDURE,
+                "",
+                name,
+                () -> "",
+                trace.isEmpty() ? "" : TraceText.checked(trace));
+    }
+
+    private static <T> CompletableFuture<T> endWith(
+            ObservedCall call, Supplier<CompletableFuture<T>> start) {
+        CompletableFuture<T> result = started(start);
+        var _ =
+                result.whenComplete((_, failure) -> {
+                    Throwable cause = failure == null ? null : causeOf(failure);
+                    if (cause instanceof RemoteError error
+                            && error.code() == RemoteError.Code.REFUSED) {
+                        call.endAs("refused");
+                    } else if (cause instanceof RemoteError error
+                            && error.code() == RemoteError.Code.BACKLOG) {
+                        call.endAs("postponed");
+                    } else {
+                        call.end(cause);
+                    }
+                });
+        return result;
     }
 
     CompletableFuture<RemoteData.Called> call(
@@ -133,6 +180,7 @@ final class RemoteTransactions {
             WriteId id,
             @Nullable IdempotencyKey idempotencyKey,
             boolean yields,
+            String trace,
             Duration limit) {
         Map<String, Procedure> registered = procedures.get();
         Procedure procedure = registered.get(name);
@@ -156,19 +204,32 @@ final class RemoteTransactions {
                                                 .sorted(procedure.stored().encode(message))),
                         yields);
         String scope = "call " + name;
+        CallObserver observer = node.observer();
+        CallObserver.Subject subject = subjectOf(name, trace);
+        ObservedCall call = observer.begin(subject);
         return switch (procedure.body()) {
-            case Procedure.Transacts(var keysOf, var code) ->
-                    transacting(
-                            scope,
-                            identity,
-                            () -> keysOf.apply(message),
-                            tx -> List.of(replies.encode(code.apply(tx, message))),
-                            limit);
-            case Procedure.Asks(var code) ->
-                    query(
-                            callerOf(id, scope),
-                            limit,
-                            () -> ask(name, procedure, () -> code.apply(owner.get(), message)));
+            case Procedure.Transacts(var keysOf, var code) -> {
+                Function<Transaction, List<Bytes>> body =
+                        observer.around(
+                                subject,
+                                call,
+                                tx -> List.of(replies.encode(code.apply(tx, message))));
+                yield endWith(
+                        call,
+                        () ->
+                                transacting(
+                                        scope, identity, () -> keysOf.apply(message), body, limit));
+            }
+            case Procedure.Asks(var code) -> {
+                Function<Quorate, Bytes> body =
+                        observer.around(
+                                subject,
+                                call,
+                                self -> ask(name, procedure, () -> code.apply(self, message)));
+                yield endWith(
+                        call,
+                        () -> query(callerOf(id, scope), limit, () -> body.apply(owner.get())));
+            }
         };
     }
 

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The latest changes of a group's state, of limited size. State machines keep one so that clients
@@ -83,6 +84,16 @@ public final class ChangeHistory {
     /// Index of the last change; 0 if there was none since the history began.
     public long latest() {
         return changes.isEmpty() ? 0 : changes.getLast().index();
+    }
+
+    /// Removes some changes, as if they had never happened.
+    void forget(Predicate<Change> isForgotten) {
+        changes.subList(0, head).clear();
+        head = 0;
+        if (changes.removeIf(isForgotten)) {
+            bytes = changes.stream().mapToInt(Change::bytes).sum();
+            lastIndexes = null;
+        }
     }
 
     private void compact() {

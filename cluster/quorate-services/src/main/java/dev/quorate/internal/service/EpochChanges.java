@@ -7,6 +7,7 @@ import dev.quorate.types.BytesWriter;
 import dev.quorate.types.GroupId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The changes that a vShard had in one epoch, which is one period with one owner. All indexes
@@ -60,6 +61,11 @@ final class EpochChanges {
     }
 
     /// Approximate memory.
+    void forget(Predicate<Change> isForgotten) {
+        bytes -= changes.stream().filter(isForgotten).mapToLong(Change::bytes).sum();
+        changes.removeIf(isForgotten);
+    }
+
     long bytes() {
         return bytes;
     }

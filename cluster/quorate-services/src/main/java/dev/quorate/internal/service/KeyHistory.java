@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The latest changes of a group's keys, for watches that follow a key. The changes of a vShard
@@ -82,6 +83,14 @@ public final class KeyHistory {
     /// of its entry; a later notice replaces it.
     void addForAnyKey(Change notice) {
         ofAnyKey = notice;
+    }
+
+    /// Removes some changes, as if they had never happened.
+    public void forget(Predicate<Change> isForgotten) {
+        recent.forget(isForgotten);
+        watched.forget(isForgotten);
+        arrivals.values()
+                .forEach(arrival -> arrival.earlier().forEach(epoch -> epoch.forget(isForgotten)));
     }
 
     // ---- watches --------------------------------------------------------------------------------

@@ -4,6 +4,7 @@ import dev.quorate.service.Change;
 import dev.quorate.types.Bytes;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// Older changes of the keys that are watched at this replica, so that writes to other keys do not
 /// displace them. Not a part of the replicated state.
@@ -47,6 +48,10 @@ final class WatchedKeys {
             namesBytes -= bytesOf(completeAfter.pollFirstEntry().getKey());
         }
         return index;
+    }
+
+    void forget(Predicate<Change> isForgotten) {
+        older.forget(isForgotten);
     }
 
     boolean isEmpty() {

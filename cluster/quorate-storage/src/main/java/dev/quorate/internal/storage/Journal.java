@@ -327,9 +327,29 @@ public final class Journal implements LogStore, AutoCloseable {
         requireUsable();
         try {
             segments.prepare();
+            if (segments.isPurgeAwaitingSegment() && pending.isEmpty()) {
+                writer.startSegment();
+                segments.purgeBeforeCurrent();
+                writeBatch(List.of());
+            }
         } catch (Disk.StorageFailure e) {
             throw failed(e);
         }
+    }
+
+    @Override
+    public void beginPurge() {
+        requireUsable();
+        try {
+            segments.beginPurge();
+        } catch (Disk.StorageFailure e) {
+            throw failed(e);
+        }
+    }
+
+    @Override
+    public boolean isPurging() {
+        return segments.isPurging();
     }
 
     @Override

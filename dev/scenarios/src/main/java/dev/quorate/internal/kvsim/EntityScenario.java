@@ -8,11 +8,13 @@ import dev.quorate.internal.kvsim.cluster.StoredRows;
 import dev.quorate.internal.kvsim.entities.AdaptedLists;
 import dev.quorate.internal.kvsim.entities.EntityClients;
 import dev.quorate.internal.kvsim.entities.EntityWaits;
+import dev.quorate.internal.kvsim.entities.ErasedTickets;
 import dev.quorate.internal.kvsim.entities.EvolvingEntity;
 import dev.quorate.internal.kvsim.entities.LayoutChanges;
 import dev.quorate.internal.kvsim.entities.PatchedTickets;
 import dev.quorate.internal.kvsim.entities.RecoveredEntities;
 import dev.quorate.internal.kvsim.entities.SimEntities;
+import dev.quorate.internal.kvsim.entities.TracedOrders;
 import dev.quorate.internal.sim.Prng;
 import dev.quorate.internal.sim.SimCluster;
 import dev.quorate.internal.sim.SimConfig;
@@ -66,6 +68,22 @@ public enum EntityScenario implements CountingScenario {
         @Override
         public Map<String, Integer> playCounting(SimCluster cluster) {
             return PatchedTickets.play(cluster);
+        }
+    },
+
+    /// An operator erases entities, and purges the nodes: see [ErasedTickets].
+    ENTITIES_ERASURES {
+        @Override
+        public Map<String, Integer> playCounting(SimCluster cluster) {
+            return ErasedTickets.play(cluster);
+        }
+    },
+
+    /// Traces follow calls through messages and tasks: see [TracedOrders].
+    ENTITIES_TRACES {
+        @Override
+        public Map<String, Integer> playCounting(SimCluster cluster) {
+            return TracedOrders.play(cluster);
         }
     },
 

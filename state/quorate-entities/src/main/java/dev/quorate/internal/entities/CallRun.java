@@ -46,12 +46,12 @@ record CallRun(Handlers handlers, TimerNotes notes, Draft draft, long micros) {
     }
 
     /// Runs a message.
-    Ending write(EntityRequest.Call call) {
+    Ending write(EntityRequest.Call call, long waitedNanos) {
         return run(
                 () -> "the message " + call.message(),
                 () -> {
                     var _ = handlers.of(call);
-                    return writes().apply(call, micros);
+                    return writes().afterWait(waitedNanos).apply(call, micros);
                 });
     }
 
@@ -108,6 +108,11 @@ record CallRun(Handlers handlers, TimerNotes notes, Draft draft, long micros) {
                         ? writes().delete(name)
                         : writes().forget(name.result(idempotencyKey));
         return ended(new EntityResult.Value(Bytes.utf8(Boolean.toString(existed))));
+    }
+
+    Ending erase(EntityRequest.Erase request) {
+        new RowErasure(draft, writes()).apply(request, micros);
+        return ended(new EntityResult.Value(Bytes.EMPTY));
     }
 
     Ending fire(EntityName name) {

@@ -99,8 +99,13 @@ final class EntityEvaluator implements EffectEvaluator {
     }
 
     /// @param firedMicros when its entity's timer was fired for it; 0 if it was not
+    /// @param arrivedNanos by the system's clock, and only for the slow log
     private record Message(
-            EvaluationBatch.Input input, EntityRequest request, Owner owner, long firedMicros)
+            EvaluationBatch.Input input,
+            EntityRequest request,
+            Owner owner,
+            long firedMicros,
+            long arrivedNanos)
             implements Work {}
 
     /// @param previous for a delayed item, the one before it in its slot and round; otherwise null
@@ -168,10 +173,11 @@ final class EntityEvaluator implements EffectEvaluator {
         nextMicros = Math.max(nextMicros, batch.logMicros());
         growthRefusal = batch.growthRefusal();
         mayJoin = batch.mayJoin();
+        long arrivedNanos = System.nanoTime();
         for (EvaluationBatch.Input input : batch.inputs()) {
             EntityRequest request = EntityRequest.decode(input.command());
             Owner owner = ownerOf(input.command(), request);
-            queue.add(owner, new Message(input, request, owner, 0));
+            queue.add(owner, new Message(input, request, owner, 0, arrivedNanos));
         }
         if (batch.firesTimers()) {
             queue.add(TIMERS, new BeginTimers());
@@ -316,7 +322,12 @@ final class EntityEvaluator implements EffectEvaluator {
         } else if (runsHandler(message.request()) && isOverdue(name, message.firedMicros())) {
             queue.addFirst(
                     message.owner(),
-                    new Message(input, message.request(), message.owner(), nextMicros));
+                    new Message(
+                            input,
+                            message.request(),
+                            message.owner(),
+                            nextMicros,
+                            message.arrivedNanos()));
             queue.addFirst(message.owner(), new Timer(name, null));
         } else {
             start(message, name, whatOf(message.request()), input.deadlineNanos());
@@ -457,23 +468,18 @@ final class EntityEvaluator implements EffectEvaluator {
         if (!(started.work() instanceof Message message)) {
             return run.fire(started.name());
         }
-        if (message.request() instanceof EntityRequest.Fill fill) {
-            return run.fill(fill);
-        }
-        if (message.request() instanceof EntityRequest.Patch patch) {
-            return run.patch(patch);
-        }
-        if (message.request() instanceof EntityRequest.Outbox change) {
-            return run.change(change);
-        }
-        if (message.request() instanceof EntityRequest.Transact transact) {
-            return run.transact(node.bodies().of(transact).code());
-        }
-        return message.request() instanceof EntityRequest.Call call
-                ? run.write(call)
-                : run.delete(
-                        started.name(),
-                        ((EntityRequest.Delete) message.request()).idempotencyKey());
+        return switch (message.request()) {
+            case EntityRequest.Call call ->
+                    run.write(call, System.nanoTime() - message.arrivedNanos());
+            case EntityRequest.Fill fill -> run.fill(fill);
+            case EntityRequest.Patch patch -> run.patch(patch);
+            case EntityRequest.Outbox change -> run.change(change);
+            case EntityRequest.Transact transact -> run.transact(node.bodies().of(transact).code());
+            case EntityRequest.Delete delete -> run.delete(started.name(), delete.idempotencyKey());
+            case EntityRequest.Erase erase -> run.erase(erase);
+            case EntityRequest.Follow _, EntityRequest.Locate _, EntityRequest.Show _ ->
+                    throw new IllegalArgumentException("a query is no change");
+        };
     }
 
     private LaneCall.View viewOf(UsedSlots slots) {

@@ -1,6 +1,7 @@
 package dev.quorate.internal.entities;
 
 import dev.quorate.api.StateScan;
+import dev.quorate.api.StorageFull;
 import dev.quorate.api.Viewable;
 import dev.quorate.entity.EntitySize;
 import dev.quorate.entity.EntityView;
@@ -9,6 +10,7 @@ import dev.quorate.internal.effect.EffectEvaluator;
 import dev.quorate.internal.effect.Revision;
 import dev.quorate.internal.entity.wire.EntityRequest;
 import dev.quorate.internal.entity.wire.OutboxItem;
+import dev.quorate.internal.machine.GoneBack;
 import dev.quorate.internal.rows.engine.EngineReference;
 import dev.quorate.internal.rows.engine.RowSource;
 import dev.quorate.internal.rows.keyspace.EntityName;
@@ -58,6 +60,7 @@ public final class EntityMachine extends RowMachine
     private @Nullable GroupTables tables;
     private @Nullable KeyMarks marks;
     private @Nullable Runnable sampling;
+    private Supplier<@Nullable ReplicaPurge> purge = () -> null;
     private long sampledIndex;
     private long sampledMicros;
     private int share = 1;
@@ -160,6 +163,7 @@ public final class EntityMachine extends RowMachine
 
     /// Opens the tables of a node's replica, before its first entry.
     void openTables(GroupId group, NodeHandlers node) {
+        purge = () -> node.purges().get(group);
         tables =
                 node.tables()
                         .open(
@@ -213,13 +217,24 @@ public final class EntityMachine extends RowMachine
 
     @Override
     public List<Bytes> applyFirst(List<Command> commands, long resultBytesMax) {
+        List<Bytes> results;
         try {
-            return super.applyFirst(commands, resultBytesMax);
+            results = super.applyFirst(commands, resultBytesMax);
         } finally {
             if (tables != null) {
                 tables.applied(keys().status().index());
             }
         }
+
+        ReplicaPurge running = purge.get();
+        if (running != null) {
+            try {
+                running.step(this, tables);
+            } catch (StorageFull | GoneBack _) {
+                // the next write reports it, and the purge goes on after a later one
+            }
+        }
+        return results;
     }
 
     @Override

@@ -49,6 +49,7 @@ final class EntityProgram implements RowProgram {
     public Bytes apply(StateMachine.Command command) {
         EntityRequest request = EntityRequest.decode(command.command());
         if (request instanceof EntityRequest.Delete
+                || request instanceof EntityRequest.Erase
                 || request instanceof EntityRequest.Outbox
                 || request instanceof EntityRequest.Fill
                 || request instanceof EntityRequest.Patch
@@ -86,6 +87,7 @@ final class EntityProgram implements RowProgram {
                             .encode();
             case EntityRequest.Locate _ -> Bytes.EMPTY;
             case EntityRequest.Delete _,
+                    EntityRequest.Erase _,
                     EntityRequest.Outbox _,
                     EntityRequest.Fill _,
                     EntityRequest.Transact _ ->

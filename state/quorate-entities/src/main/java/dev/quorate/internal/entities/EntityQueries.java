@@ -2,6 +2,7 @@ package dev.quorate.internal.entities;
 
 import dev.quorate.entity.EntitySize;
 import dev.quorate.internal.entity.wire.EntityPage;
+import dev.quorate.internal.entity.wire.ErasedKeys;
 import dev.quorate.internal.entity.wire.OutboxItem;
 import dev.quorate.internal.rows.keyspace.EntityName;
 import dev.quorate.internal.views.GroupState;
@@ -76,6 +77,16 @@ final class EntityQueries {
                     EntityPage.CODEC,
                     FrozenEntities::page,
                     (which, left, right) -> left.and(right, which.limit()));
+
+    /// See [EntityHost#erasable].
+    static final GatherOperation<FrozenEntities, ErasedKeys.Search, ErasedKeys.Found> ERASABLE =
+            GatherOperation.of(
+                    "quorate.entities.erasable",
+                    FrozenEntities.class,
+                    ErasedKeys.Search.CODEC,
+                    ErasedKeys.Found.CODEC,
+                    FrozenEntities::erasable,
+                    (_, left, right) -> left.and(right));
 
     /// The oldest failing items of each group, encoded; the request is ignored.
     static final GatherOperation<FrozenEntities, Long, List<Bytes>> OLDEST_FAILURES =

@@ -11,21 +11,26 @@ import dev.quorate.internal.entity.Backfill;
 import dev.quorate.internal.entity.wire.EntityRequest;
 import dev.quorate.internal.entity.wire.EntityRequest.Call;
 import dev.quorate.internal.entity.wire.EntityResult;
+import dev.quorate.internal.entity.wire.ErasedKeys;
 import dev.quorate.internal.entity.wire.EventContent;
 import dev.quorate.internal.entity.wire.OutboxReport;
 import dev.quorate.internal.entity.wire.PatchResult;
 import dev.quorate.internal.entity.wire.TimerFailure;
+import dev.quorate.internal.node.call.CallObserver;
 import dev.quorate.internal.rows.keyspace.Cell;
 import dev.quorate.internal.rows.keyspace.EntityHead;
 import dev.quorate.internal.rows.keyspace.EntityName;
+import dev.quorate.internal.types.ClusterFeature;
 import dev.quorate.internal.types.Hash64;
 import dev.quorate.node.RejectedException;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesReader;
 import dev.quorate.types.BytesWriter;
 import dev.quorate.types.KeySlot;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -46,6 +51,10 @@ final class EntityWrites {
     private final OutboxRows outbox;
     private final @Nullable PartialReplies replies;
     private boolean limitsOutbox = true;
+    private long waitedNanos = CallObserver.UNKNOWN;
+
+    /// The entities of a transaction whose result will be kept; null outside of one.
+    private @Nullable Set<EntityName> used;
 
     // the work of the present tick or delivery
     private long usedBytes;
@@ -63,6 +72,12 @@ final class EntityWrites {
     /// For deliveries and results, or two full outboxes would wait for each other (rule M9).
     EntityWrites withoutOutboxLimit() {
         limitsOutbox = false;
+        return this;
+    }
+
+    /// The following handlers have waited for so long.
+    EntityWrites afterWait(long nanos) {
+        waitedNanos = nanos;
         return this;
     }
 
@@ -99,6 +114,10 @@ final class EntityWrites {
                                             + call.type()
                                             + ": use a new key"));
         }
+        if (first == null && place != Place.LOG && isErased(row, micros)) {
+            return new EntityResult.Failed(ErasedKeys.resultErased());
+        }
+
         String full = store.growthRefusal(name);
         long sizeBefore = full == null ? 0 : sizeOf(store.head(name));
         EntityResult result = execute(call, name, micros);
@@ -119,12 +138,18 @@ final class EntityWrites {
         return result;
     }
 
-    /// The result of a transaction; null if it has none, or it has expired.
+    private boolean isErased(EntityName result, long micros) {
+        EntityHead marker = store.head(KeptResultRows.markerOf(result));
+        return KeptResultRows.isErased(marker) && marker.timerMicros() > micros;
+    }
+
+    /// The result of a transaction; null if it has none, or it has expired; empty if it is erased.
     ///
     /// @param micros gives the present time, after the row was read
     @Nullable Bytes kept(EntityName row, LongSupplier micros) {
         EntityHead kept = store.head(row);
-        return kept.timerMicros() > micros.getAsLong() ? kept.value() : null;
+        used = handlers.context().get().has(ClusterFeature.ERASURE) ? new LinkedHashSet<>() : null;
+        return kept.timerMicros() > micros.getAsLong() ? KeptResultRows.resultIn(kept) : null;
     }
 
     /// Stores the result of a transaction until a log time.
@@ -136,7 +161,9 @@ final class EntityWrites {
             throw rejection(Outcome.Code.OVERLOADED, full);
         }
 
-        store.replace(row, store.head(row), new EntityHead(untilMicros, 1, List.of(), result));
+        store.replace(
+                row, store.head(row), KeptResultRows.ofTransaction(untilMicros, used, result));
+        used = null;
     }
 
     private EntityResult execute(Call call, EntityName name, long micros) {
@@ -151,18 +178,30 @@ final class EntityWrites {
     /// Executes a message on an open entity.
     EntityResult execute(Call call, ReadHandle handle) {
         handle.replies = replies;
+        if (used != null) {
+            used.add(handle.name);
+        }
         return handlers.execute(call, handle, place);
     }
 
     /// Executes a handler without a message. Watches see it like a timer.
     ///
+    /// @param label takes the place of the message's name in its observation
     /// @throws RejectedException like [#apply]
     EntityResult handle(
-            EntityName name, String what, Consumer<EntityHandle<Object>> handler, long micros) {
+            EntityName name,
+            String what,
+            String label,
+            String trace,
+            Consumer<EntityHandle<Object>> handler,
+            long micros) {
         return execute(
                 name,
                 1,
-                handle -> handlers.execute(what, handler, handle, place),
+                handle -> {
+                    handle.trace = trace;
+                    return handlers.execute(what, label, handler, handle, place);
+                },
                 _ -> EventContent.fired(name.type(), micros),
                 micros);
     }
@@ -195,7 +234,13 @@ final class EntityWrites {
         }
         String what = "a patch of entity " + name.type();
         EntityResult stored =
-                handle(name, what, entity -> ((WriteHandle) entity).setJson(patch.next()), micros);
+                handle(
+                        name,
+                        what,
+                        "patch",
+                        /* trace= */ "",
+                        entity -> ((WriteHandle) entity).setJson(patch.next()),
+                        micros);
         // the session keeps the reply, so it has none of the values
         return stored instanceof EntityResult.Value
                 ? new EntityResult.Value(
@@ -218,6 +263,7 @@ final class EntityWrites {
         }
         WriteHandle handle = open(name, head, micros);
         handle.needs(version);
+        handle.waitedNanos = waitedNanos;
         EntityResult result = store.atomically(() -> handler.apply(handle));
         usedBytes += place == Place.DELIVERY ? handle.guard.usedBytes() : 0;
         if (result instanceof EntityResult.Value(Bytes reply)) {
@@ -346,6 +392,7 @@ final class EntityWrites {
         try {
             WriteHandle opened = open(name, next, micros);
             handle = opened;
+            handle.waitedNanos = (micros - head.timerMicros()) * 1_000;
             result =
                     store.atomically(() ->
                             retries ? fireOrFail(opened, head) : handlers.fire(opened, Place.LOG));

@@ -4,6 +4,7 @@ import dev.quorate.api.MaskedReader;
 import dev.quorate.internal.entity.wire.EntityPage;
 import dev.quorate.internal.entity.wire.EntityRequest;
 import dev.quorate.internal.entity.wire.EntityRequest.Call;
+import dev.quorate.internal.entity.wire.ErasedKeys;
 import dev.quorate.internal.rows.engine.RowOrder;
 import dev.quorate.internal.rows.keyspace.EntityHead;
 import dev.quorate.internal.rows.keyspace.EntityName;
@@ -100,6 +101,10 @@ public class FrozenEntities implements MaskedReader, AutoCloseable {
 
     EntityPage page(VShardSet mask, EntityPage.Selection which, Budget budget) {
         return new PageReader(frozen, handlers.type(which.type()), which, budget).read(mask);
+    }
+
+    ErasedKeys.Found erasable(VShardSet mask, ErasedKeys.Search search, Budget budget) {
+        return new ErasureSearch(frozen, search, budget).read(mask);
     }
 
     /// Gives what is listed for a head.

@@ -53,6 +53,12 @@ public interface GroupTables extends RowObserver {
 
     LastWrites lastWrites();
 
+    /// Lets the files of the indexes drop the entities that were removed before the first call for
+    /// this purge. It must be repeated after later entries.
+    ///
+    /// @return whether they have
+    boolean purge(Object purge);
+
     /// Ends the work; harmless when repeated.
     ///
     /// @param removes whether the indexes are deleted

@@ -13,7 +13,9 @@ import dev.quorate.internal.entity.wire.EntityRequest;
 import dev.quorate.internal.entity.wire.EntityRequest.Call;
 import dev.quorate.internal.entity.wire.EntityResult;
 import dev.quorate.internal.node.boundary.HandlerScope;
+import dev.quorate.internal.node.call.CallObserver;
 import dev.quorate.internal.node.call.HandlerContext;
+import dev.quorate.internal.observation.ObservedCall;
 import dev.quorate.internal.rows.engine.RowSource;
 import dev.quorate.internal.rows.keyspace.EntityHead;
 import dev.quorate.internal.rows.keyspace.EntityName;
@@ -142,9 +144,16 @@ record Handlers(
                 place == Place.LOG
                         ? handler.messages().inLog().decode(call.payload())
                         : handle.type.read(handler, call.payload());
+        handle.trace = call.trace();
         EntityResult result;
         try {
-            result = run(what, handle, place, () -> reply(handler, message, handle, place));
+            result =
+                    run(
+                            what,
+                            call.message(),
+                            handle,
+                            place,
+                            () -> reply(handler, message, handle, place));
         } catch (UnknownCommand unreadable) {
             check.suspect(handle.name);
             if (place == Place.REPLICA) {
@@ -185,6 +194,7 @@ record Handlers(
         }
         return run(
                 "the timer of " + handle.type,
+                "timer",
                 handle,
                 place,
                 () -> {
@@ -194,11 +204,18 @@ record Handlers(
     }
 
     /// Executes a handler that has no message and no reply.
+    ///
+    /// @param label takes the place of the message's name in its observation
     EntityResult execute(
-            String what, Consumer<EntityHandle<Object>> handler, WriteHandle handle, Place place) {
+            String what,
+            String label,
+            Consumer<EntityHandle<Object>> handler,
+            WriteHandle handle,
+            Place place) {
         EntityResult result =
                 run(
                         what,
+                        label,
                         handle,
                         place,
                         () -> {
@@ -221,6 +238,7 @@ record Handlers(
         try {
             return execute(
                     "the backfill " + backfill.name() + " of " + handle.type,
+                    "backfill",
                     handler,
                     handle,
                     place);
@@ -284,7 +302,34 @@ record Handlers(
                                 : key);
     }
 
-    private EntityResult run(String what, ReadHandle handle, Place place, Supplier<Bytes> handler) {
+    private Bytes observed(String label, ReadHandle handle, Place place, Supplier<Bytes> handler) {
+        CallObserver observer = context.get().observer();
+        var subject =
+                new CallObserver.Subject(
+                        place == Place.DELIVERY
+                                ? ObservedCall.Work.DELIVERY
+                                : ObservedCall.Work.HANDLER,
+                        handle.name.type(),
+                        label,
+                        handle.name::key,
+                        handle.trace);
+        ObservedCall call = handle.isScanned ? ObservedCall.NONE : observer.begin(subject);
+        return call.endAfter(() -> {
+            try {
+                return observer.run(
+                        subject,
+                        call,
+                        handle.waitedNanos,
+                        () -> HandlerScope.call(handle.guard::requireNoClusterCall, handler));
+            } catch (NotYet later) {
+                call.endAs("postponed");
+                throw later;
+            }
+        });
+    }
+
+    private EntityResult run(
+            String what, String label, ReadHandle handle, Place place, Supplier<Bytes> handler) {
         List<Throwable> thrown = new ArrayList<>(0);
         Bytes reply =
                 code.get()
@@ -292,10 +337,7 @@ record Handlers(
                                 what,
                                 place == Place.LOG
                                         ? handler
-                                        : () ->
-                                                HandlerScope.call(
-                                                        handle.guard::requireNoClusterCall,
-                                                        handler),
+                                        : () -> observed(label, handle, place, handler),
                                 failure -> {
                                     thrown.add(failure);
                                     return Bytes.EMPTY;

@@ -9,6 +9,7 @@ import dev.quorate.internal.boundary.UserCode;
 import dev.quorate.internal.entity.EntityType;
 import dev.quorate.internal.entity.wire.EntityPage;
 import dev.quorate.internal.entity.wire.EntityRequest;
+import dev.quorate.internal.entity.wire.ErasedKeys;
 import dev.quorate.internal.entity.wire.HandlerReport;
 import dev.quorate.internal.entity.wire.OutboxHost;
 import dev.quorate.internal.entity.wire.OutboxItem;
@@ -17,6 +18,7 @@ import dev.quorate.internal.node.ServedCluster;
 import dev.quorate.internal.node.call.ClientNode;
 import dev.quorate.internal.node.call.EntityHost;
 import dev.quorate.internal.node.call.HandlerContext;
+import dev.quorate.internal.node.call.PurgeWait;
 import dev.quorate.internal.node.identity.GroupZero;
 import dev.quorate.internal.node.transaction.SlotAccess;
 import dev.quorate.internal.rows.fetch.FetchedRows;
@@ -281,6 +283,24 @@ public final class HostedEntities implements EntityHost, QueryProvider {
         return EntityQueries.PAGES;
     }
 
+    @Override
+    public GatherOperation<?, ErasedKeys.Search, ErasedKeys.Found> erasable() {
+        return EntityQueries.ERASABLE;
+    }
+
+    @Override
+    public Supplier<PurgeWait> purgeReplica(GroupId group, long index) {
+        ReplicaPurge purge = new ReplicaPurge(index);
+        node.purges().put(group, purge);
+        return purge::waitsFor;
+    }
+
+    @Override
+    public void purgeStorage() {
+        saveSamples();
+        storage().purge();
+    }
+
     private synchronized RowStorage storage() {
         if (isClosed) {
             throw new IllegalStateException("the node of these entities has stopped");
@@ -340,6 +360,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
     private boolean isWrite(EntityRequest request) {
         return switch (request) {
             case EntityRequest.Delete _,
+                    EntityRequest.Erase _,
                     EntityRequest.Transact _,
                     EntityRequest.Outbox _,
                     EntityRequest.Patch _,
@@ -366,6 +387,7 @@ public final class HostedEntities implements EntityHost, QueryProvider {
                                 EntityQueries.SIZES,
                                 EntityQueries.KEYS,
                                 EntityQueries.PAGES,
+                                EntityQueries.ERASABLE,
                                 EntityQueries.FAILED_TIMERS,
                                 EntityQueries.KEPT_RESULTS,
                                 EntityQueries.OUTBOX,

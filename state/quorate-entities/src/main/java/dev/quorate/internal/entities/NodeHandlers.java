@@ -7,6 +7,7 @@ import dev.quorate.internal.rows.keyspace.OutboxIndex;
 import dev.quorate.types.GroupId;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -29,6 +30,7 @@ record NodeHandlers(
         BackgroundCheck check,
         DeliveryThrottle throttle,
         LeaderBodies bodies,
+        Map<GroupId, ReplicaPurge> purges,
         AtomicReference<String> earlySender,
         AtomicLong process,
         AtomicReference<@Nullable BiConsumer<GroupId, List<OutboxIndex.Ticket>>> dispatcher) {
@@ -44,6 +46,7 @@ record NodeHandlers(
                 new BackgroundCheck(),
                 new DeliveryThrottle(),
                 new LeaderBodies(),
+                new ConcurrentHashMap<>(),
                 new AtomicReference<>(""),
                 new AtomicLong(),
                 new AtomicReference<>());

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param generation of the sender when it was sent (rule M11)
 /// @param isResult whether it is the result of a task, on its way to the task's entity
 /// @param failure null unless it is a task that has failed, or is kept aside
+/// @param trace see [dev.quorate.internal.observation.TraceText]
 record OutboxEntry(
         String target,
         String key,
@@ -28,11 +29,13 @@ record OutboxEntry(
         boolean isResult,
         @Nullable TimerFailure failure,
         Order order,
-        TaskProgress progress) {
+        TaskProgress progress,
+        String trace) {
     // flags; only the first precedes cluster version 7
     private static final int IS_RESULT = 1;
     private static final int HAS_ORDER = 2;
     private static final int HAS_PROGRESS = 4;
+    private static final int HAS_TRACE = 8;
 
     /// What decides the turn of a task.
     ///
@@ -66,7 +69,8 @@ record OutboxEntry(
                 isResult,
                 null,
                 Order.NONE,
-                TaskProgress.NONE);
+                TaskProgress.NONE,
+                call.trace());
     }
 
     static OutboxEntry ofTask(String id, String name, Bytes payload, long micros, long generation) {
@@ -81,7 +85,8 @@ record OutboxEntry(
                 /* isResult= */ false,
                 null,
                 Order.NONE,
-                TaskProgress.NONE);
+                TaskProgress.NONE,
+                /* trace= */ "");
     }
 
     boolean isTask() {
@@ -90,7 +95,7 @@ record OutboxEntry(
 
     /// The message.
     EntityRequest.Call call() {
-        return new EntityRequest.Call(target, key, name, version, payload, null);
+        return new EntityRequest.Call(target, key, name, version, payload, null, trace);
     }
 
     /// What it counts in the limit of its outbox.
@@ -115,7 +120,8 @@ record OutboxEntry(
                 isResult,
                 last,
                 order,
-                progress);
+                progress,
+                trace);
     }
 
     OutboxEntry with(Order other) {
@@ -130,7 +136,8 @@ record OutboxEntry(
                 isResult,
                 failure,
                 other,
-                progress);
+                progress,
+                trace);
     }
 
     OutboxEntry with(TaskProgress other) {
@@ -145,7 +152,26 @@ record OutboxEntry(
                 isResult,
                 failure,
                 order,
-                other);
+                other,
+                trace);
+    }
+
+    OutboxEntry traced(String context) {
+        return context.equals(trace)
+                ? this
+                : new OutboxEntry(
+                        target,
+                        key,
+                        name,
+                        version,
+                        payload,
+                        createdMicros,
+                        generation,
+                        isResult,
+                        failure,
+                        order,
+                        progress,
+                        context);
     }
 
     Bytes encode() {
@@ -163,12 +189,16 @@ record OutboxEntry(
                         .u8(
                                 (isResult ? IS_RESULT : 0)
                                         | (hasOrder ? HAS_ORDER : 0)
-                                        | (hasProgress ? HAS_PROGRESS : 0));
+                                        | (hasProgress ? HAS_PROGRESS : 0)
+                                        | (trace.isEmpty() ? 0 : HAS_TRACE));
         if (hasOrder) {
             out.text(order.queue()).text(order.previous()).text(order.next()).i64(order.keyHash());
         }
         if (hasProgress) {
             progress.write(out);
+        }
+        if (!trace.isEmpty()) {
+            out.text(trace);
         }
         return (failure == null ? out : out.bytes(failure.encode())).finish();
     }
@@ -186,13 +216,14 @@ record OutboxEntry(
         Bytes payload = in.bytes();
         long createdMicros = in.i64();
         long generation = in.i64();
-        int flags = in.below(2 * HAS_PROGRESS);
+        int flags = in.below(2 * HAS_TRACE);
         Order order =
                 (flags & HAS_ORDER) == 0
                         ? Order.NONE
                         : new Order(in.text(), in.text(), in.text(), in.i64());
         TaskProgress progress =
                 (flags & HAS_PROGRESS) == 0 ? TaskProgress.NONE : TaskProgress.read(in);
+        String trace = (flags & HAS_TRACE) == 0 ? "" : in.text();
         return new OutboxEntry(
                 target,
                 key,
@@ -204,6 +235,7 @@ record OutboxEntry(
                 (flags & IS_RESULT) != 0,
                 in.hasMore() ? TimerFailure.decode(in.bytes()) : null,
                 order,
-                progress);
+                progress,
+                trace);
     }
 }

@@ -126,10 +126,11 @@ final class OutboxWrites {
 
     private static OutboxEntry resultOf(OutboxEntry task, Bytes call, long micros) {
         return OutboxEntry.ofMessage(
-                (EntityRequest.Call) EntityRequest.decode(call),
-                micros,
-                task.generation(),
-                /* isResult= */ true);
+                        (EntityRequest.Call) EntityRequest.decode(call),
+                        micros,
+                        task.generation(),
+                        /* isResult= */ true)
+                .traced(task.trace());
     }
 
     /// Applies the first message of a queue, and removes it (rules M3 to M5).
@@ -159,7 +160,8 @@ final class OutboxWrites {
                     "the message needs version %d of entity %s on all nodes: complete the rollout"
                             .formatted(message.version(), message.target()));
         }
-        return writes.apply(message.call(), micros);
+        return writes.afterWait((micros - message.createdMicros()) * 1_000)
+                .apply(message.call(), micros);
     }
 
     /// Runs the sender's handler for a refusal, or keeps the entry aside.
@@ -182,6 +184,8 @@ final class OutboxWrites {
                 writes.handle(
                         owner,
                         "the refusal of %s in %s".formatted(entry.name(), sender),
+                        "onRefused",
+                        entry.trace(),
                         handle -> handler.refused(handle, sent, refusal),
                         micros);
         return result instanceof EntityResult.Refused

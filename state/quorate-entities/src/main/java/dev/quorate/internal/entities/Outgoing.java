@@ -115,6 +115,7 @@ final class Outgoing {
     /// Adds a message.
     ///
     /// @param isUsed tests whether a stored message has an id
+    /// @param trace that of the sender's handler
     /// @return the id. Those of delayed messages are sorted as they were sent, and so are their
     ///   timers (rule M4)
     String send(
@@ -123,6 +124,7 @@ final class Outgoing {
             Write<?> message,
             long dueMicros,
             Predicate<String> isUsed,
+            String trace,
             CallGuard guard) {
         requireFeature(guard);
         EntityRequest.Call call =
@@ -142,14 +144,25 @@ final class Outgoing {
         add(
                 new Item(
                         id,
-                        OutboxEntry.ofMessage(call, micros, deletions, /* isResult= */ false),
+                        OutboxEntry.ofMessage(call, micros, deletions, /* isResult= */ false)
+                                .traced(
+                                        handlers.context()
+                                                .get()
+                                                .observer()
+                                                .sent(type, call.message(), trace)),
                         dueMicros),
                 guard);
         return id;
     }
 
     /// @param queue empty for none
-    String start(EntityType sender, Object task, String queue, long dueMicros, CallGuard guard) {
+    String start(
+            EntityType sender,
+            Object task,
+            String queue,
+            long dueMicros,
+            String trace,
+            CallGuard guard) {
         requireFeature(guard);
         HandlerContext node = handlers.context().get();
         String id = uuid(node.randomId(), node.randomId());
@@ -168,7 +181,8 @@ final class Outgoing {
         long keyHash = TaskCatalog.keyHashOf(definition, task);
         OutboxEntry entry =
                 OutboxEntry.ofTask(id, definition.name(), payload, micros, deletions)
-                        .with(OutboxEntry.Order.of(queue, keyHash));
+                        .with(OutboxEntry.Order.of(queue, keyHash))
+                        .traced(node.observer().sent(sender.name(), definition.name(), trace));
         add(new Item(id, entry, dueMicros), guard);
         return id;
     }

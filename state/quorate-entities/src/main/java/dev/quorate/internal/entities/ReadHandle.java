@@ -9,6 +9,7 @@ import dev.quorate.entity.Sorted;
 import dev.quorate.internal.entity.EntityType;
 import dev.quorate.internal.entity.LogTime;
 import dev.quorate.internal.json.ReadBack;
+import dev.quorate.internal.node.call.CallObserver;
 import dev.quorate.internal.rows.engine.Engine;
 import dev.quorate.internal.rows.engine.RowSource;
 import dev.quorate.internal.rows.keyspace.Cell;
@@ -40,6 +41,15 @@ sealed class ReadHandle implements EntityView<Object> permits WriteHandle {
     private final Rows rows;
     @Nullable Bytes value;
     long timerMicros;
+
+    /// The context of the trace in which its handler runs; empty for none.
+    String trace = "";
+
+    /// How long its call has waited, for the slow log.
+    long waitedNanos = CallObserver.UNKNOWN;
+
+    /// Whether one query reads it among all of its type, so that it needs no observation.
+    boolean isScanned;
 
     /// Those of the call's transaction; null outside of one.
     @Nullable PartialReplies replies;

@@ -133,6 +133,7 @@ final class ScanCalls {
             ReadHandle handle =
                     new ReadHandle(
                             handlers.type(call.type()), name, head, rows, frozen.rows(), micros);
+            handle.isScanned = true;
             return handlers.execute(call, handle, Handlers.Place.COPY);
         } finally {
             end(rows);

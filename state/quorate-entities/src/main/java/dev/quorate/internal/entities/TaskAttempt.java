@@ -12,6 +12,8 @@ import dev.quorate.internal.entity.TaskDefinition;
 import dev.quorate.internal.entity.wire.EntityRequest;
 import dev.quorate.internal.entity.wire.EntityRequest.Outbox.Action;
 import dev.quorate.internal.entity.wire.EntityResult;
+import dev.quorate.internal.node.call.CallObserver;
+import dev.quorate.internal.observation.ObservedCall;
 import dev.quorate.internal.rows.keyspace.EntityName;
 import dev.quorate.internal.rows.keyspace.OutboxIndex.Ticket;
 import dev.quorate.message.Refusal;
@@ -83,12 +85,29 @@ final class TaskAttempt implements Task {
                             : Action.REFUSE_NESTED;
             return () -> orKept(OutboxChange.ending(action, progress().refusal()));
         }
+        ObservedCall observed = ObservedCall.NONE;
         try {
-            Write<?> result = definition.handler().run(this, handlers.decode(sender, entry));
+            observed =
+                    handlers.context()
+                            .get()
+                            .observer()
+                            .begin(
+                                    new CallObserver.Subject(
+                                            ObservedCall.Work.TASK,
+                                            type(),
+                                            definition.name(),
+                                            this::key,
+                                            entry.trace()));
+            Write<?> result =
+                    observed.callInScope(
+                            () -> definition.handler().run(this, handlers.decode(sender, entry)));
+            observed.end(null);
             return () -> storing(() -> resultOf(handlers, result));
         } catch (Refusal refusal) {
+            observed.end(refusal);
             return () -> storing(() -> refusalOf(handlers, refusal));
         } catch (RetryLater later) {
+            observed.endAs("postponed");
             return () ->
                     failure(
                             what() + " asks for a retry: " + later.getMessage(),
@@ -96,6 +115,7 @@ final class TaskAttempt implements Task {
                             later.time(),
                             TaskProgress.NONE);
         } catch (Throwable thrown) {
+            observed.end(thrown);
             return () -> {
                 handlers.code().get().failed(what(), thrown);
                 return failure(what() + " threw " + UserCode.describe(thrown));

@@ -313,6 +313,7 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
                         message,
                         dueMicros,
                         id -> !outboxRow(OutboxLayout.delayedOf(name, id)).isAbsent(),
+                        trace,
                         guard));
     }
 
@@ -324,12 +325,13 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
 
     @Override
     public String start(Object task) {
-        return guard.use(() -> outgoing.start(type, task, "", Outgoing.AT_ONCE, guard));
+        return guard.use(() -> outgoing.start(type, task, "", Outgoing.AT_ONCE, trace, guard));
     }
 
     @Override
     public String start(Object task, Instant time) {
-        return guard.use(() -> outgoing.start(type, task, "", outgoing.dueMicros(time), guard));
+        return guard.use(
+                () -> outgoing.start(type, task, "", outgoing.dueMicros(time), trace, guard));
     }
 
     @Override
@@ -340,7 +342,7 @@ final class WriteHandle extends ReadHandle implements EntityHandle<Object> {
                         "the name of a queue must not be empty: use start for a task without an"
                                 + " order");
             }
-            return outgoing.start(type, task, queue, Outgoing.AT_ONCE, guard);
+            return outgoing.start(type, task, queue, Outgoing.AT_ONCE, trace, guard);
         });
     }
 

@@ -92,7 +92,10 @@ final class DocumentStore implements IndexStore {
     }
 
     private static TieredMergePolicy mergePolicy(List<ColumnIndex> indexes) {
-        TieredMergePolicy policy = new TieredMergePolicy().setMaxMergedSegmentMB(SEGMENT_MIB_MAX);
+        TieredMergePolicy policy =
+                new TieredMergePolicy()
+                        .setMaxMergedSegmentMB(SEGMENT_MIB_MAX)
+                        .setForceMergeDeletesPctAllowed(0);
         boolean hasVectors =
                 indexes.stream()
                         .anyMatch(one -> one.columns().getFirst().type() == ValueType.VECTOR);
@@ -186,6 +189,13 @@ final class DocumentStore implements IndexStore {
     @Override
     public PinnedIndex pin() {
         return new PinnedIndex.Documents(reader, state, files, sets).retain();
+    }
+
+    @Override
+    public boolean dropDeleted() throws IOException {
+        writer.forceMergeDeletes(/* doWait= */ true);
+        reopen();
+        return !reader.hasDeletions();
     }
 
     @Override

@@ -72,6 +72,17 @@ final class GroupIndexer {
         STOPPED
     }
 
+    /// How far a purge is.
+    private enum Purge {
+        NONE,
+        /// It needs newer rows than any so far.
+        ASKED,
+        OFFERED,
+        /// The steps read those rows, or later ones.
+        READING,
+        COMMITTING
+    }
+
     /// Completes when the files are closed.
     final CompletableFuture<Void> ended = new CompletableFuture<>();
 
@@ -94,6 +105,7 @@ final class GroupIndexer {
     private @Nullable PinnedIndex published;
     private Repair repair = Repair.NONE;
     private Phase phase = Phase.NEW;
+    private Purge purge = Purge.NONE;
     private Progress progress = Progress.REACHED;
     private Service service = Service.SERVING;
     private boolean isCommitPlanned;
@@ -139,7 +151,29 @@ final class GroupIndexer {
         }
         offered = rows;
         progress = Progress.BEHIND;
+        advance(Purge.ASKED, Purge.OFFERED);
         wake();
+    }
+
+    /// Lets the files drop all entries that the next rows lack.
+    synchronized void purge() {
+        purge = Purge.ASKED;
+    }
+
+    synchronized boolean isPurging() {
+        return purge != Purge.NONE;
+    }
+
+    private synchronized boolean isAt(Purge stage) {
+        return purge == stage;
+    }
+
+    private synchronized void advance(Purge from, Purge to) {
+        purge = purge == from ? to : purge;
+    }
+
+    private synchronized void restartPurge() {
+        purge = isPurging() ? Purge.ASKED : purge;
     }
 
     /// Whether indexing lags.
@@ -152,6 +186,7 @@ final class GroupIndexer {
         return !progress.isBehind()
                 && (service == Service.STOPPED
                         || progress == Progress.REACHED_OLD_ROWS
+                        || purge == Purge.ASKED
                         || repair != Repair.NONE
                         || (published != null && !published.isIntact()));
     }
@@ -169,6 +204,7 @@ final class GroupIndexer {
             offer(rows);
             progress = Progress.BEHIND_OLD_ROWS;
         }
+        restartPurge();
     }
 
     private synchronized void failed(String cause) {
@@ -264,6 +300,7 @@ final class GroupIndexer {
                 release();
                 current = offered;
                 offered = null;
+                advance(Purge.OFFERED, Purge.READING);
             }
         }
         long pauseNanos = isClosed() ? -1 : attempt(due);
@@ -302,6 +339,7 @@ final class GroupIndexer {
     }
 
     private void closeIndex() {
+        restartPurge();
         publish(null);
         awaitedIndex = Long.MAX_VALUE;
         if (open != null) {
@@ -379,7 +417,13 @@ final class GroupIndexer {
             failed(repaired);
         }
         committedPosition = Math.max(committedPosition, index.store.commit(durableIndex));
-        if (index.store.needsCommit() && !isPaused) {
+        if (current == null
+                && isAt(Purge.READING)
+                && index.store.awaitedIndex() == Long.MAX_VALUE
+                && index.store.dropDeleted()) {
+            commit(index);
+            advance(Purge.READING, Purge.COMMITTING);
+        } else if (index.store.needsCommit() && !isPaused) {
             commitWhenDue(index);
         }
         bytes = index.store.bytes();
@@ -391,7 +435,10 @@ final class GroupIndexer {
             }
             publish(repair == Repair.NONE ? index.store.pin() : null);
         }
-        if (isPaused) {
+        if (index.store.awaitedIndex() == Long.MAX_VALUE) {
+            advance(Purge.COMMITTING, Purge.NONE);
+        }
+        if (isPaused || (current == null && isAt(Purge.READING))) {
             return environment.pace().lagNanos();
         }
         // a build leaves half of its thread's time to the writes, and less if it stands for several
@@ -403,13 +450,17 @@ final class GroupIndexer {
         return index.isBuilding() ? tookNanos / share : index.isAuditing() ? tookNanos : 0;
     }
 
+    private void commit(OpenIndex index) throws IOException {
+        index.store.prepareCommit();
+        commitNanos = environment.nanos();
+        awaitedIndex = index.store.awaitedIndex();
+        committedPosition = Math.max(committedPosition, index.store.commit(durableIndex));
+    }
+
     private void commitWhenDue(OpenIndex index) throws IOException {
         long waitNanos = commitNanos + environment.pace().commitNanos() - environment.nanos();
         if (waitNanos <= 0) {
-            index.store.prepareCommit();
-            commitNanos = environment.nanos();
-            awaitedIndex = index.store.awaitedIndex();
-            committedPosition = Math.max(committedPosition, index.store.commit(durableIndex));
+            commit(index);
             return;
         }
         synchronized (this) {

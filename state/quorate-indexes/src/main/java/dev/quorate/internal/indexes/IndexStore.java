@@ -56,6 +56,13 @@ interface IndexStore extends AutoCloseable {
     /// What queries read, as of the last [#save]; the caller closes it.
     PinnedIndex pin();
 
+    /// Rewrites the files of its own that have deleted entries; the next commit removes them.
+    ///
+    /// @return false if some remain, because a merge was under way
+    default boolean dropDeleted() throws IOException {
+        return true;
+    }
+
     /// Whether [#prepareCommit] has something to save.
     default boolean needsCommit() {
         return false;

@@ -38,6 +38,11 @@ final class ReplicaIndexes {
 
     private ChangedKeys changed;
     private boolean isClosed;
+
+    // the last purge, and the position of the marks at its start
+    private @Nullable Object purge;
+    private long purgedPosition;
+
     private volatile int share = 1;
     private volatile long readyNanos;
 
@@ -164,6 +169,18 @@ final class ReplicaIndexes {
         marks.committed(committed);
         changed.forget(published);
         offerIfDue(IDLE_LAG_FACTOR);
+    }
+
+    /// See [GroupTables#purge]. The marks have keys, too.
+    boolean purge(Object next) {
+        if (!next.equals(purge)) {
+            purge = next;
+            purgedPosition = marks.freeze().next();
+            feeds.forEach(feed -> feed.indexer.purge());
+            offerIfDue(1);
+        }
+        return feeds.stream().noneMatch(feed -> feed.indexer.isPurging())
+                && !marks.hasRowsBefore(purgedPosition);
     }
 
     /// A snapshot has replaced the rows.

@@ -169,6 +169,11 @@ final class ReplicaTables implements GroupTables {
     }
 
     @Override
+    public boolean purge(Object purge) {
+        return indexes == null || indexes.purge(purge);
+    }
+
+    @Override
     public LastWrites lastWrites() {
         return lastWrites;
     }

@@ -152,7 +152,7 @@ final class TermRows implements RowSource {
             removals++;
             var _ =
                     whileOpen(
-                            () -> engine.removeRange(Rows.indexes(group), Rows.generations(group)));
+                            () -> engine.removeRange(Rows.indexes(group), Rows.indexesEnd(group)));
             forget();
         }
     }

@@ -93,7 +93,7 @@ final class TermStore implements IndexStore {
     private @Nullable Bytes firstIndexFrom(Bytes from) {
         List<Bytes> found = new ArrayList<>(1);
         int length = Rows.indexes(rows.group).length() + Long.BYTES;
-        rows.scan(from, Rows.generations(rows.group), (row, _) -> !found.add(row.slice(0, length)));
+        rows.scan(from, Rows.indexesEnd(rows.group), (row, _) -> !found.add(row.slice(0, length)));
         return found.isEmpty() ? null : found.getFirst();
     }
 

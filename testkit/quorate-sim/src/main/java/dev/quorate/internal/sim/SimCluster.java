@@ -282,6 +282,11 @@ public final class SimCluster {
         return world().unsafe(what, cause);
     }
 
+    /// The number of the last purge of a running node's journal.
+    public long purgedJournal(NodeId node) {
+        return simulation().node(node).lanes().purgedJournal();
+    }
+
     /// The disk with a node's journal.
     public SimDisk journalDisk(NodeId node) {
         return simulation().node(node).storage.disk.disk();

@@ -75,9 +75,11 @@ public final class EventRecorder implements AutoCloseable {
         return log.latest(count);
     }
 
-    /// Records that a user patches entities.
-    public void patching(String user, String type) {
-        add(now -> rules.ofPatch(now, user, type));
+    /// Records that a user changes entities.
+    ///
+    /// @param verb `patched` or `erased`
+    public void changing(String verb, String user, String type) {
+        add(now -> rules.ofChange(now, verb, user, type));
     }
 
     private void repeat(String name, Duration pause, Runnable step) {

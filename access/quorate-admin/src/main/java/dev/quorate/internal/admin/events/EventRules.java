@@ -29,8 +29,8 @@ final class EventRules {
     /// The sentences of the problems that have begun and not ended, by the subject of their events.
     private final Map<String, String> open = new LinkedHashMap<>();
 
-    /// When the latest events of patches were recorded, by their sentences.
-    private final Map<String, Instant> patches = new HashMap<>();
+    /// When the latest events of changes were recorded, by their sentences.
+    private final Map<String, Instant> changes = new HashMap<>();
 
     /// The problems of the last list, by the subject of their events.
     private Map<String, Problem> listed = Map.of();
@@ -217,13 +217,13 @@ final class EventRules {
                                 !open.containsKey(one.getKey()) && one.getValue().overlaps(gone));
     }
 
-    /// A patch in bulk has many requests, so there is at most one event a minute for each user and
+    /// A change in bulk has many requests, so there is at most one event a minute for each user and
     /// type.
-    List<ClusterEvent> ofPatch(Instant now, String user, String type) {
-        patches.values().removeIf(time -> time.plusSeconds(60).isBefore(now));
-        String sentence = "The user %s patched entities of type %s.".formatted(user, type);
-        return patches.putIfAbsent(sentence, now) == null
-                ? List.of(event(now, "entities-patched", type + " by " + user, sentence))
+    List<ClusterEvent> ofChange(Instant now, String verb, String user, String type) {
+        changes.values().removeIf(time -> time.plusSeconds(60).isBefore(now));
+        String sentence = "The user %s %s entities of type %s.".formatted(user, verb, type);
+        return changes.putIfAbsent(sentence, now) == null
+                ? List.of(event(now, "entities-" + verb, type + " by " + user, sentence))
                 : List.of();
     }
 

@@ -193,6 +193,28 @@ public final class AdminApi {
                                     RepairService.PatchesDocument.class,
                                     "Changes the values of entities without their handlers")
                             .with(Trait.HAS_DATA);
+    public static final AdminRoute<AdminRequests.ErasureStep, ErasureService.ErasedDocument>
+            ENTITIES_ERASE =
+                    post(
+                                    "/v1/entities/erase",
+                                    ADMIN,
+                                    AdminRequests.ErasureStep.class,
+                                    ErasureService.ErasedDocument.class,
+                                    "Erases entities in some vShards; repeat passes over all until"
+                                            + " two in a row find nothing")
+                            .with(Trait.HAS_DATA);
+    public static final AdminRoute<NoFields, ErasureService.PurgeDocument> PURGE =
+            post(
+                    "/v1/purge",
+                    ADMIN,
+                    ErasureService.PurgeDocument.class,
+                    "Begins to remove erased data from the files of this node");
+    public static final AdminRoute<NoFields, ErasureService.PurgeDocument> PURGE_STATUS =
+            get(
+                    "/v1/purge",
+                    VIEWER,
+                    ErasureService.PurgeDocument.class,
+                    "The last purge of this node");
     public static final AdminRoute<AdminRequests.EntitySelection, EntitiesService.DeletedDocument>
             ENTITY_DELETE =
                     post(
@@ -324,7 +346,7 @@ public final class AdminApi {
                     "/v1/slowlog",
                     OPERATOR,
                     SlowLogDocument.class,
-                    "Slow commands of Redis clients, with keys and values");
+                    "Slow commands of Redis clients and slow handlers, with keys and values");
     public static final AdminRoute<NoFields, DiagnosticsDocument> DIAGNOSTICS =
             get(
                     "/v1/diagnostics",

@@ -111,6 +111,14 @@ public final class AdminRequests {
             @Doc("conditions such as FIELD=VALUE or FIELD!=VALUE") @Nullable List<String> where,
             @Doc("the \"last\" of the previous page") @Nullable String after) {}
 
+    /// Body of [AdminApi#ENTITIES_ERASE].
+    public record ErasureStep(
+            @Doc("name of the type; all types by default") @Nullable String type,
+            @Doc("the key of an entity") @Nullable String key,
+            @Doc("instead of a key, all that begin with this") @Nullable String prefix,
+            @Doc("only counts") @Nullable Boolean dryRun,
+            @Doc("the \"next\" of the previous step; 0 by default") @Nullable Integer from) {}
+
     /// Body of [AdminApi#ENTITIES_PATCH].
     public record EntityPatches(
             @Doc(value = "name of the type", required = true) @Nullable String type,

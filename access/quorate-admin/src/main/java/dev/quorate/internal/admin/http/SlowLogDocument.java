@@ -1,12 +1,48 @@
 package dev.quorate.internal.admin.http;
 
+import dev.quorate.internal.node.call.CallObserver;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The latest slow commands of a node's Redis clients, latest first: the document at `/v1/slowlog`.
+/// The latest slow commands and handlers of a node, latest first: the document at `/v1/slowlog`.
 ///
 /// @param node id of the node
-public record SlowLogDocument(long node, List<SlowCommand> commands) {
+public record SlowLogDocument(long node, List<SlowCommand> commands, List<SlowHandler> handlers) {
+    /// A slow run of the application's code.
+    ///
+    /// @param time when it began, in ISO 8601
+    /// @param waitMicros before that; null if it is not known
+    /// @param kind `handler`, `delivery`, `transaction` or `procedure`
+    /// @param type of the entity; may be empty, like `key` and `traceId`
+    public record SlowHandler(
+            String time,
+            long durationMicros,
+            @Nullable Long waitMicros,
+            String kind,
+            String type,
+            String message,
+            String key,
+            String traceId) {
+        /// Converts an entry of the node's log.
+        public static SlowHandler of(CallObserver.SlowRun run) {
+            return new SlowHandler(
+                    run.began().truncatedTo(ChronoUnit.MILLIS).toString(),
+                    run.nanos() / 1_000,
+                    run.waitedNanos() < 0 ? null : run.waitedNanos() / 1_000,
+                    run.kind(),
+                    run.type(),
+                    run.message(),
+                    run.key(),
+                    run.traceId());
+        }
+
+        private SlowHandler withoutKey() {
+            return new SlowHandler(
+                    time, durationMicros, waitMicros, kind, type, message, "", traceId);
+        }
+    }
+
     /// A slow command.
     ///
     /// @param id counts up from 0 since the node's start
@@ -38,9 +74,11 @@ public record SlowLogDocument(long node, List<SlowCommand> commands) {
 
     public SlowLogDocument {
         commands = List.copyOf(commands);
+        // a node of 0.4.0 has none
+        handlers = handlers == null ? List.of() : List.copyOf(handlers);
     }
 
-    /// The same commands without their arguments, which are users' data.
+    /// The same entries without their arguments and keys, which are users' data.
     public SlowLogDocument withoutData() {
         return new SlowLogDocument(
                 node,
@@ -57,6 +95,7 @@ public record SlowLogDocument(long node, List<SlowCommand> commands) {
                                         one.client(),
                                         one.clientName(),
                                         one.arguments().subList(0, 1)))
-                        .toList());
+                        .toList(),
+                handlers.stream().map(SlowHandler::withoutKey).toList());
     }
 }

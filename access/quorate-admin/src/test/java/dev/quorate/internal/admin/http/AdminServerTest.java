@@ -548,7 +548,7 @@ class AdminServerTest {
 
         @Override
         public SlowLogDocument slowLog() {
-            return new SlowLogDocument(1, List.of());
+            return new SlowLogDocument(1, List.of(), List.of());
         }
 
         @Override

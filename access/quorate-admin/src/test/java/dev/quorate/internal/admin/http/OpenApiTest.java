@@ -67,6 +67,7 @@ class OpenApiTest {
         new HistoryService(null, null).routing(rules);
         new EntitiesService(null).routing(rules);
         new RepairService(null, null).routing(rules);
+        new ErasureService(null, null).routing(rules);
         new OutboxService(null).routing(rules);
         new LocksService(null).routing(rules);
         new RedisUsersService(null).routing(rules);

@@ -1,5 +1,7 @@
 package dev.quorate.internal.client.core;
 
+import dev.quorate.internal.observation.ObservedCall;
+import io.micrometer.observation.ObservationRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -8,7 +10,34 @@ import org.jspecify.annotations.Nullable;
 /// A command without the options that differ between its attempts.
 ///
 /// @param key its first key, by which it is routed; null for any node
-public record ClientCommand(Kind kind, @Nullable String key, List<String> words) {
+public record ClientCommand(Kind kind, @Nullable String key, List<String> words, String trace) {
+    /// A command outside of a trace.
+    public ClientCommand(Kind kind, @Nullable String key, List<String> words) {
+        this(kind, key, words, "");
+    }
+
+    /// Starts the observation of a message, a procedure or a batch.
+    public ObservedCall observe(ObservationRegistry registry) {
+        if (registry.isNoop() || !runsHandler()) {
+            return ObservedCall.NONE;
+        }
+        String message =
+                switch (words.get(0)) {
+                    case "Q.CALL" -> words.get(1);
+                    case "Q.BATCH" -> "batch";
+                    default -> words.get(3);
+                };
+        return ObservedCall.begin(
+                registry, ObservedCall.Work.CALL, isTransaction() ? "" : words.get(1), message, "");
+    }
+
+    /// The same command with the context of its observation.
+    public ClientCommand traced(ObservedCall observed) {
+        return observed.trace().isEmpty()
+                ? this
+                : new ClientCommand(kind, key, words, observed.trace());
+    }
+
     /// Which options it gets, and what a lost reply means.
     public enum Kind {
         /// Gets `SERIES` or `ID`, and `TIMEOUT`.

@@ -58,8 +58,8 @@ final class ClusterMap {
         return info.at(0).number() >= PROTOCOL;
     }
 
-    /// Whether a reply is from a node that has the option `YIELD`.
-    static boolean hasYield(RespValue info) {
+    /// Whether a reply is from a node that has the options `YIELD` and `TRACE`.
+    static boolean hasProtocol3(RespValue info) {
         return info.at(0).number() >= 3;
     }
 

@@ -30,8 +30,8 @@ final class NodeConnection {
     /// When bytes last arrived, or a wait for them began.
     long heardNanos;
 
-    /// Whether its node has the option `YIELD`.
-    boolean hasYield;
+    /// Whether its node has the options `YIELD` and `TRACE`.
+    boolean hasProtocol3;
 
     /// Whether a probe was sent since then.
     boolean isProbed;

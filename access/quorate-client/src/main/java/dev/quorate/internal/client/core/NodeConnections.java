@@ -308,7 +308,7 @@ final class NodeConnections {
             drop(connection, "TRYAGAIN", TOO_OLD, /* isFinal= */ false);
             return;
         }
-        connection.hasYield = ClusterMap.hasYield(info);
+        connection.hasProtocol3 = ClusterMap.hasProtocol3(info);
         boolean isBetter =
                 isComparing
                         && !ClusterMap.isOfNewCluster(info)

@@ -130,11 +130,16 @@ public final class RetriedCall {
         if (connection != null && identify(connection)) {
             inFlight.add(connection);
             planHedge(connection);
-            boolean yields = address.isEmpty() && connection.hasYield && command.isTransaction();
+            boolean yields =
+                    address.isEmpty() && connection.hasProtocol3 && command.isTransaction();
             core.counters.retries += address.isEmpty() ? 0 : 1;
             address = connection.address;
             Sent attempt = new Sent(connection);
-            connection.send(words(attempt.asksForKey, yields), core.timers.nanos(), attempt);
+            List<String> words = words(attempt.asksForKey, yields);
+            if (connection.hasProtocol3 && !command.trace().isEmpty()) {
+                words.addAll(List.of("TRACE", command.trace()));
+            }
+            connection.send(words, core.timers.nanos(), attempt);
             return;
         }
         RespValue.Failure refusal = connections.refusal();

@@ -30,6 +30,7 @@ final class EntityCommands {
     private boolean wantsPosition;
     private boolean wantsKey;
     private boolean yields;
+    private String trace = "";
 
     EntityCommands(RemoteData data, CallerRights caller, RemoteArguments arguments) {
         this.data = data;
@@ -40,19 +41,20 @@ final class EntityCommands {
     RemoteCommand write() {
         RemoteMessage message = message(/* isWrite= */ true);
         writeOptions();
-        return writing(() -> data.write(message, id(), once(), limit), Reply.Bulk::new);
+        return writing(
+                () -> data.write(message.traced(trace), id(), once(), limit), Reply.Bulk::new);
     }
 
     RemoteCommand read() {
         RemoteMessage message = message(/* isWrite= */ false);
-        options("TIMEOUT", "WITHPOSITION");
+        options("TIMEOUT", "WITHPOSITION", "TRACE");
         return new RemoteCommand(
                 Effect.READ,
                 false,
                 caller,
                 () ->
                         RemoteReplies.of(
-                                data.read(message, caller.connection(), limit),
+                                data.read(message.traced(trace), caller.connection(), limit),
                                 read -> {
                                     Reply result = new Reply.Bulk(read.result());
                                     return wantsPosition
@@ -71,19 +73,20 @@ final class EntityCommands {
                             "the kind of message " + (messages.size() + 1), "WRITE", "READ");
             messages.add(message(kind.equals("WRITE")));
         }
-        options("ID", "SERIES", "ONCE", "KEEP", "TIMEOUT", "YIELD");
+        options("ID", "SERIES", "ONCE", "KEEP", "TIMEOUT", "YIELD", "TRACE");
         checkIdentity();
         return writing(
-                () -> data.batch(messages, id(), once(), yields, limit), RemoteReplies::bulks);
+                () -> data.batch(messages, id(), once(), yields, trace, limit),
+                RemoteReplies::bulks);
     }
 
     RemoteCommand call() {
         String name = arguments.text("the message's name");
         Bytes json = arguments.content("the JSON");
-        options("ID", "SERIES", "ONCE", "KEEP", "TIMEOUT", "WITHKEY", "YIELD");
+        options("ID", "SERIES", "ONCE", "KEEP", "TIMEOUT", "WITHKEY", "YIELD", "TRACE");
         checkIdentity();
         return writing(
-                () -> data.call(name, json, id(), once(), yields, limit),
+                () -> data.call(name, json, id(), once(), yields, trace, limit),
                 called -> {
                     Reply result = new Reply.Bulk(called.reply());
                     return wantsKey ? Reply.list(result, Reply.text(called.key())) : result;
@@ -107,7 +110,7 @@ final class EntityCommands {
     }
 
     private void writeOptions() {
-        options("ID", "SERIES", "ONCE", "KEEP", "TIMEOUT");
+        options("ID", "SERIES", "ONCE", "KEEP", "TIMEOUT", "TRACE");
         checkIdentity();
     }
 
@@ -159,7 +162,8 @@ final class EntityCommands {
                 arguments.text("the key"),
                 arguments.text("the message's name"),
                 arguments.content("the JSON"),
-                isWrite);
+                isWrite,
+                /* trace= */ "");
     }
 
     private void options(String... allowed) {
@@ -173,6 +177,7 @@ final class EntityCommands {
                 case "TIMEOUT" -> limit = arguments.timeout(1);
                 case "WITHKEY" -> wantsKey = true;
                 case "YIELD" -> yields = true;
+                case "TRACE" -> trace = arguments.text("the trace context");
                 default -> wantsPosition = true;
             }
         }

@@ -23,6 +23,9 @@ public sealed interface EntityRequest {
     /// Takes the place of a request's kind, which then follows its [Caller].
     byte CALLER = 7;
 
+    /// The number of kinds.
+    int KINDS = 12;
+
     /// The name of the entity's type.
     String type();
 
@@ -33,14 +36,34 @@ public sealed interface EntityRequest {
     ///
     /// @param version of the type that the message needs
     /// @param once null unless the caller has an idempotency key
+    /// @param trace see [dev.quorate.internal.observation.TraceText]
     record Call(
             String type,
             String key,
             String message,
             int version,
             Bytes payload,
-            @Nullable Once once)
+            @Nullable Once once,
+            String trace)
             implements EntityRequest {
+        /// A message outside of a trace.
+        public Call(
+                String type,
+                String key,
+                String message,
+                int version,
+                Bytes payload,
+                @Nullable Once once) {
+            this(type, key, message, version, payload, once, "");
+        }
+
+        /// The same message within a trace.
+        public Call traced(String context) {
+            return context.equals(trace)
+                    ? this
+                    : new Call(type, key, message, version, payload, once, context);
+        }
+
         /// Encodes a message.
         ///
         /// @throws dev.quorate.entity.EntityException if the type has no handler for it, or
@@ -123,6 +146,21 @@ public sealed interface EntityRequest {
     /// @param revision that the value must have; empty for any
     record Patch(String type, String key, String revision, String patch) implements EntityRequest {}
 
+    /// Erases something that an [ErasedKeys] has selected (rule V11). The reply is empty.
+    ///
+    /// @param type empty for the result of a transaction, whose `key` is its idempotency key
+    record Erase(String type, String key, Part part, String id) implements EntityRequest {
+        /// The ordinals are encoded: append only.
+        public enum Part {
+            /// The value, collections, timer, outbox and events.
+            ENTITY,
+            /// The result that is kept under the idempotency key, or in the scope, `id`.
+            RESULT,
+            /// The messages in the item `id` of the outbox.
+            MESSAGES
+        }
+    }
+
     /// Asks the leader to run a transaction in the key's group. It is in no log, and does not leave
     /// the node, which has the body.
     ///
@@ -193,7 +231,10 @@ public sealed interface EntityRequest {
         }
         switch (this) {
             case Call call -> {
-                out.u8(0).text(call.message()).i32(call.version()).bytes(call.payload());
+                (call.trace().isEmpty() ? out.u8(0) : out.u8(10).text(call.trace()))
+                        .text(call.message())
+                        .i32(call.version())
+                        .bytes(call.payload());
                 if (call.once() instanceof Once(String key, long keptMicros)) {
                     out.text(key).i64(keptMicros);
                 }
@@ -209,6 +250,8 @@ public sealed interface EntityRequest {
             }
             case Fill fill -> out.u8(8).text(fill.backfill());
             case Patch patch -> out.u8(9).text(patch.revision()).text(patch.patch());
+            case Erase erase ->
+                    out.u8(11).choice(List.of(Erase.Part.values()), erase.part()).text(erase.id());
             case Transact transact -> out.u8(6).i64(transact.number());
             case Outbox outbox ->
                     out.u8(5)
@@ -251,22 +294,19 @@ public sealed interface EntityRequest {
         }
         String key = in.text();
         String type = in.text();
-        int kind = in.below(CALLER + 3);
+        int kind = in.below(KINDS);
         if (kind == CALLER) {
             in.i64();
             in.i32();
-            kind = in.below(CALLER + 3);
+            kind = in.below(KINDS);
         }
         EntityRequest request =
                 switch (kind) {
-                    case 0 ->
-                            new Call(
-                                    type,
-                                    key,
-                                    in.text(),
-                                    in.i32(),
-                                    in.bytes(),
-                                    in.hasMore() ? new Once(in.text(), in.i64()) : null);
+                    case 0 -> readCall(type, key, "", in);
+                    case 10 -> readCall(type, key, in.text(), in);
+                    case 11 ->
+                            new Erase(
+                                    type, key, in.choice(List.of(Erase.Part.values())), in.text());
                     case 1 -> new Follow(type, key, WatchRequest.read(in));
                     case 2 -> new Show(type, key, in.i32());
                     case 3 -> new Locate(type, key);
@@ -286,5 +326,16 @@ public sealed interface EntityRequest {
                 };
         in.end();
         return request;
+    }
+
+    private static Call readCall(String type, String key, String trace, BytesReader in) {
+        return new Call(
+                type,
+                key,
+                in.text(),
+                in.i32(),
+                in.bytes(),
+                in.hasMore() ? new Once(in.text(), in.i64()) : null,
+                trace);
     }
 }

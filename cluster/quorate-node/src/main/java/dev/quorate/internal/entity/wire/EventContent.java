@@ -30,6 +30,28 @@ public final class EventContent {
         return new BytesWriter().text(type).i64(micros).finish();
     }
 
+    /// An entity is erased. Replicas drop its earlier events, and watches see this one like a
+    /// timer.
+    public static Bytes erased(String type, long micros) {
+        return new BytesWriter().text(type).i64(micros).text("").finish();
+    }
+
+    /// Whether an event is from [#erased].
+    public static boolean isErasure(Bytes content) {
+        if (content.isEmpty() || content.at(content.length() - 1) != 0) {
+            return false; // most end with JSON
+        }
+        BytesReader in = new BytesReader(content);
+        in.bytes();
+        in.i64();
+        return in.hasMore() && in.bytes().isEmpty();
+    }
+
+    /// The type of an event's entity.
+    public static String typeOf(Bytes content) {
+        return new BytesReader(content).text();
+    }
+
     /// Decodes an event; null if it is of another type with the same key.
     public static @Nullable EntityEvent decode(EntityType type, Bytes content) {
         BytesReader in = new BytesReader(content);
@@ -37,7 +59,7 @@ public final class EventContent {
             return null;
         }
         Instant time = LogTime.instant(in.i64());
-        if (!in.hasMore()) {
+        if (!in.hasMore() || isErasure(content)) {
             return new EntityEvent.TimerFired(time);
         }
         String message = in.text();

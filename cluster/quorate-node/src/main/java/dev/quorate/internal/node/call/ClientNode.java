@@ -42,7 +42,8 @@ public record ClientNode(
         IntSupplier clusterVersion,
         Supplier<List<GroupId>> owners,
         UserCode code,
-        MinDeadline minDeadline) {
+        MinDeadline minDeadline,
+        CallObserver observer) {
     /// The versions of services that requests may use ([dev.quorate.service.Since]).
     public interface Versions {
         /// For clusters whose nodes all run the same program.

@@ -52,6 +52,11 @@ public record EntityCall<R extends @Nullable Object>(
         return type;
     }
 
+    /// The same call within a trace.
+    public EntityCall<R> traced(String context) {
+        return context.isEmpty() ? this : new EntityCall<R>(type, handler, request.traced(context));
+    }
+
     /// What all nodes must have before the message is sent.
     public RolloutGate.Need need() {
         return new RolloutGate.Need(type.name(), request.version(), handler.isWrite());

@@ -9,6 +9,7 @@ import dev.quorate.internal.entity.EntityType;
 import dev.quorate.internal.entity.wire.EntityPage;
 import dev.quorate.internal.entity.wire.EntityRequest;
 import dev.quorate.internal.entity.wire.EntityResult;
+import dev.quorate.internal.entity.wire.ErasedKeys;
 import dev.quorate.internal.entity.wire.HandlerReport;
 import dev.quorate.internal.entity.wire.OutboxHost;
 import dev.quorate.internal.node.ServedCluster;
@@ -21,6 +22,7 @@ import dev.quorate.node.config.QuorateConfig;
 import dev.quorate.query.GatherOperation;
 import dev.quorate.query.ScanOperation;
 import dev.quorate.types.Bytes;
+import dev.quorate.types.GroupId;
 import dev.quorate.types.SlotSet;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +32,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The factory of a node that hosts entities, as the node's clients need it. It is implemented in
@@ -58,7 +61,8 @@ public interface EntityHost extends StateMachineFactory, AutoCloseable {
         /// @throws dev.quorate.api.UnknownCommand if this program is too old for the entity
         EntityResult execute(EntityRequest.Call call, IntConsumer written);
 
-        /// The result that a transaction has kept under an idempotency key; null for none.
+        /// The result that a transaction has kept under an idempotency key; null for none, and
+        /// empty if it is erased.
         @Nullable Bytes keptResult(String scope, String idempotencyKey);
 
         /// Keeps such a result with the commit, for a day.
@@ -134,6 +138,18 @@ public interface EntityHost extends StateMachineFactory, AutoCloseable {
 
     /// Lists the stored values of a hosted type.
     GatherOperation<?, EntityPage.Selection, EntityPage> pages();
+
+    /// Finds what an erasure must remove.
+    GatherOperation<?, ErasedKeys.Search, ErasedKeys.Found> erasable();
+
+    /// Lets a replica drop what it keeps of erased entities beside its rows (rule V12). That begins
+    /// with an entry, and advances with each later one.
+    ///
+    /// @return gives what it waits for, on any thread
+    Supplier<PurgeWait> purgeReplica(GroupId group, long index);
+
+    /// Rewrites the files of the rows without those that were removed. It blocks.
+    void purgeStorage();
 
     /// The query with which a transaction first reads an entity.
     SlotBytes fetching(String type, String key);

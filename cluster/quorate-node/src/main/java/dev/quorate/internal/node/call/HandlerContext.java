@@ -2,6 +2,7 @@ package dev.quorate.internal.node.call;
 
 import dev.quorate.entity.Tasks;
 import dev.quorate.internal.node.runtime.SystemScheduler;
+import dev.quorate.internal.types.ClusterFeature;
 import dev.quorate.types.VShardId;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,16 @@ public interface HandlerContext {
     /// Lengthens the time that handlers get.
     default MinDeadline minDeadline() {
         return MinDeadline.NONE;
+    }
+
+    /// Gets each run of a handler.
+    default CallObserver observer() {
+        return CallObserver.NONE;
+    }
+
+    /// Whether the cluster's version has a feature.
+    default boolean has(ClusterFeature feature) {
+        return false;
     }
 
     /// Whether the free space of this node's disk is below its reserve.

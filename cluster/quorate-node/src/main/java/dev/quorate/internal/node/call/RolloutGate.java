@@ -16,6 +16,7 @@ import dev.quorate.internal.node.Scheduler;
 import dev.quorate.internal.node.identity.GroupZero;
 import dev.quorate.internal.service.ServiceHost;
 import dev.quorate.internal.types.Backoff;
+import dev.quorate.internal.types.ClusterFeature;
 import dev.quorate.internal.types.ClusterVersion;
 import dev.quorate.metadata.MetadataEntry;
 import dev.quorate.metadata.MetadataView;
@@ -73,6 +74,7 @@ public final class RolloutGate implements ClientNode.Versions {
     private final NodeBoot self;
     private final Scheduler scheduler;
     private final MinDeadline minDeadline;
+    private final CallObserver observer;
     private final TreeMap<String, Integer> hosted;
     private final boolean hostsServices;
 
@@ -122,7 +124,9 @@ public final class RolloutGate implements ClientNode.Versions {
             NodeBoot self,
             StateMachineFactory factory,
             Scheduler scheduler,
-            MinDeadline minDeadline) {
+            MinDeadline minDeadline,
+            CallObserver observer) {
+        this.observer = observer;
         this.minDeadline = minDeadline;
         this.zero = zero;
         this.self = self;
@@ -171,6 +175,16 @@ public final class RolloutGate implements ClientNode.Versions {
         @Override
         public MinDeadline minDeadline() {
             return minDeadline;
+        }
+
+        @Override
+        public CallObserver observer() {
+            return observer;
+        }
+
+        @Override
+        public boolean has(ClusterFeature feature) {
+            return feature.isIn(zero.view().version());
         }
 
         @Override

@@ -320,12 +320,12 @@ public enum SettingKey {
             "redis.slowlog-threshold",
             SettingType.DURATION,
             "100ms",
-            "duration from which a command of a Redis client is in the slow log"),
+            "duration from which a command of a client, or a handler, is in the slow log"),
     REDIS_SLOWLOG_LENGTH(
             "redis.slowlog-length",
             SettingType.COUNT,
             "128",
-            "number of slow commands that a node keeps, at most 10000"),
+            "number of slow commands, and of slow handlers, that a node keeps, at most 10000"),
     ADMIN_LISTEN(
             "admin.listen",
             SettingType.ADDRESS,

@@ -2,6 +2,7 @@ package dev.quorate.internal.node.query;
 
 import dev.quorate.api.ReadLevel;
 import dev.quorate.internal.gather.QueryRequest;
+import dev.quorate.internal.node.call.CallObserver;
 import dev.quorate.internal.node.call.MinDeadline;
 import dev.quorate.query.Receipt;
 import dev.quorate.types.Bytes;
@@ -30,6 +31,8 @@ public final class QueryOptions {
 
     public @Nullable Duration deadline;
     public MinDeadline minDeadline = MinDeadline.NONE;
+
+    public CallObserver observer = CallObserver.NONE;
     public VShardSet vshards = VShardSet.ALL;
     public ReadLevel level = ReadLevel.LINEARIZABLE;
     public List<Receipt> notBefore = List.of();
@@ -63,6 +66,7 @@ public final class QueryOptions {
         QueryOptions copy = new QueryOptions();
         copy.deadline = deadline;
         copy.minDeadline = minDeadline;
+        copy.observer = observer;
         copy.vshards = vshards;
         copy.level = level;
         copy.notBefore = notBefore;

@@ -130,11 +130,16 @@ public final class BatchWriter {
         }
     }
 
+    /// Ends the current segment, and begins the next.
+    public void startSegment() {
+        finish();
+        segment = segments.start(segment, segment.sequence() + 1);
+        bufferOffset = segment.end();
+    }
+
     private void prepare(int length) {
         if (!fits(length)) {
-            finish();
-            segment = segments.start(segment, segment.sequence() + 1);
-            bufferOffset = segment.end();
+            startSegment();
         }
         if (buffer.remaining() < length) {
             flush();

@@ -131,7 +131,8 @@ public final class Reclaim {
                         && total <= YOUNG_SEGMENTS * (long) options.segmentBytes();
         boolean worthIt =
                 (!isYoung && (next.liveBytes() < options.segmentBytes() / 4 || live < total / 4))
-                        || (total > options.budgetBytes() && live < total / 4 * 3);
+                        || (total > options.budgetBytes() && live < total / 4 * 3)
+                        || segments.isPurged(next);
         return worthIt ? next : null;
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param found recovered state and damage
 public record Recovery(SegmentTable segments, Map<GroupId, ReplicaLog> logs, Replay.Result found) {
-    private static final String EVIDENCE_SUFFIX = ".damaged";
+    static final String EVIDENCE_SUFFIX = ".damaged";
     private static final int EVIDENCE_MAX = 2;
     private static final int REWRITE_BYTES = 1 << 16;
 

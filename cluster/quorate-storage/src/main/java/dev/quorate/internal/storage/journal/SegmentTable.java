@@ -17,6 +17,7 @@ public final class SegmentTable {
     static final String SPARE_SUFFIX = ".spare";
     private static final int PIECE_BYTES = 1 << 16;
     private static final int IDLE_PART_BYTES = 1 << 20;
+    private static final long UNDECIDED = Long.MAX_VALUE;
 
     private final Disk disk;
     private final JournalOptions options;
@@ -34,6 +35,12 @@ public final class SegmentTable {
     private boolean lastTryWasFull;
     private JournalPosition end = JournalPosition.UNKNOWN;
     private long preparedUpTo;
+
+    /// A purge deletes the segments before this one; [#UNDECIDED] until that has begun.
+    private long purgedBefore;
+
+    /// How many of the first spares a purge must still replace: they may have been segments.
+    private int staleSpares;
 
     public SegmentTable(Disk disk, JournalOptions options, TailMarker tailMarker) {
         this.disk = disk;
@@ -172,13 +179,49 @@ public final class SegmentTable {
         long writtenUpTo = current().sequence() * options.segmentBytes() + current().end();
         long written = writtenUpTo - preparedUpTo;
         preparedUpTo = writtenUpTo;
-        if (spares.size() < options.sparesKept()) {
+        if (spares.size() - staleSpares < options.sparesKept()) {
+            int kept = options.sparesKept();
             try {
                 createSpare(written == 0 ? IDLE_PART_BYTES : 2 * written + PIECE_BYTES);
             } catch (Disk.DiskFull _) {
                 // no spare is needed yet; the commit that needs one reports the full disk
+                kept = 1;
+            }
+            if (staleSpares > 0 && spares.size() > kept) {
+                disk.delete(spares.removeFirst());
+                staleSpares--;
             }
         }
+    }
+
+    /// Begins to replace all files (rule V12): first the spares, one at a time. Then a new segment
+    /// begins, and the earlier ones are emptied and deleted.
+    public void beginPurge() {
+        deleteSurplusSpares();
+        staleSpares = spares.size();
+        purgedBefore = UNDECIDED;
+        disk.list().stream()
+                .filter(file -> file.endsWith(Recovery.EVIDENCE_SUFFIX))
+                .forEach(disk::delete);
+    }
+
+    /// Whether a purge needs a new segment now, which [#purgeBeforeCurrent] must follow.
+    public boolean isPurgeAwaitingSegment() {
+        return purgedBefore == UNDECIDED && staleSpares == 0 && hasSpare();
+    }
+
+    public void purgeBeforeCurrent() {
+        purgedBefore = current().sequence();
+    }
+
+    /// Whether files from before [#beginPurge] remain.
+    public boolean isPurging() {
+        return base < purgedBefore;
+    }
+
+    /// Whether a purge waits for a segment to be emptied.
+    boolean isPurged(Segment segment) {
+        return purgedBefore != UNDECIDED && segment.sequence() < purgedBefore;
     }
 
     /// Deletes the recycled spares beyond those that are always kept.
@@ -186,11 +229,12 @@ public final class SegmentTable {
         while (spares.size() > options.sparesKept()) {
             disk.delete(spares.removeLast());
         }
+        staleSpares = Math.min(staleSpares, spares.size());
     }
 
     /// Whether [#prepare] has more to do.
     public boolean lacksSpares() {
-        return spares.size() < options.sparesKept() && !lastTryWasFull;
+        return spares.size() - staleSpares < options.sparesKept() && !lastTryWasFull;
     }
 
     private void createSpare(long part) {
@@ -216,6 +260,7 @@ public final class SegmentTable {
         }
         provide(1);
         String spare = spares.removeFirst();
+        staleSpares = Math.max(0, staleSpares - 1);
         SegmentHeader header =
                 new SegmentHeader(
                         options.cluster(),
@@ -254,7 +299,7 @@ public final class SegmentTable {
             base++;
             if (dead != null) {
                 count--;
-                if (dead.isReusable()) {
+                if (dead.isReusable() && dead.sequence() >= purgedBefore) {
                     keepOrDelete(dead.file());
                 } else {
                     disk.delete(dead.file());

@@ -153,6 +153,16 @@ public final class SnapshotStore {
         removeAll(group, Stage.RECEIVED);
     }
 
+    /// Deletes the partly fetched snapshots that are not in use.
+    ///
+    /// @return whether no snapshot is left
+    public synchronized boolean dropIdle() {
+        List.copyOf(files.values()).stream()
+                .filter(one -> one.name.stage() == Stage.STAGING && !one.inUse)
+                .forEach(this::remove);
+        return files.isEmpty();
+    }
+
     /// Bytes used by or reserved for all snapshots.
     public synchronized long usedBytes() {
         return usedBytes;

@@ -4,6 +4,8 @@ import dev.quorate.api.StorageFull;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +58,15 @@ final class BlobCollector implements AutoCloseable {
     void diskFull(long freeBytes) {
         full = new FullDisk(freeBytes, System.nanoTime());
         wake();
+    }
+
+    /// Runs work that sets the options itself, and waits for it.
+    void runAlone(Callable<?> work) throws ExecutionException, InterruptedException {
+        try {
+            thread.submit(work).get();
+        } finally {
+            wake();
+        }
     }
 
     private void run() {

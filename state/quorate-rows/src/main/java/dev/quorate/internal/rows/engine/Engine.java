@@ -44,6 +44,10 @@ public interface Engine extends RowSource, AutoCloseable {
     /// See [dev.quorate.api.ReserveUser#reclaimSpace].
     default void reclaimSpace(long freeBytes) {}
 
+    /// Rewrites its files, so that none has a row that was removed or replaced before this call. It
+    /// blocks, also until the views that were open then are closed.
+    default void purge() {}
+
     /// Makes all writes up to number `upTo` durable. Returns immediately if they already are: when
     /// all groups of a node flush, only the first call does any work.
     ///

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -55,6 +56,7 @@ public final class RocksEngine implements Engine {
     private final FlushOptions flushOptions;
     private final ReopenableDatabase db;
     private final BlobCollector blobs;
+    private final RocksPurge purge;
 
     private final Path loads;
     private final AtomicLong lastLoad = new AtomicLong();
@@ -104,6 +106,7 @@ public final class RocksEngine implements Engine {
                         directory,
                         Math.max(ROOM_BYTES_MIN, 2 * memory.memtableBytes()));
         this.blobs = new BlobCollector(db);
+        this.purge = new RocksPurge(db);
         blobs.wake();
         this.scanner = new SizeScanner(sizes);
     }
@@ -417,6 +420,25 @@ public final class RocksEngine implements Engine {
         blobs.diskFull(freeBytes);
     }
 
+    @Override
+    public void purge() {
+        options.liftRateLimit();
+        try {
+            blobs.runAlone(() -> {
+                purge.run();
+                return true;
+            });
+        } catch (ExecutionException failure) {
+            throw failed(
+                    "cannot rewrite the store in " + directory,
+                    failure.getCause() instanceof Exception cause ? cause : failure);
+        } catch (InterruptedException interrupt) {
+            Thread.currentThread().interrupt();
+            throw new EngineFailure(
+                    "the rewriting of " + directory + " was interrupted", interrupt);
+        }
+    }
+
     /// Flushes, and merges all levels into the last one, whose other files stay as they are.
     private void compact(CompactRangeOptions how) {
         try {
@@ -482,6 +504,7 @@ public final class RocksEngine implements Engine {
     public void close() {
         scanner.close();
         reclaimer.close();
+        purge.close();
         blobs.close();
         flusher.close();
         writer.close();

@@ -1,6 +1,7 @@
 package dev.quorate.internal.rows.keyspace;
 
 import dev.quorate.api.ShardedStateMachine;
+import dev.quorate.internal.entity.wire.EventContent;
 import dev.quorate.internal.service.ChangeHistory;
 import dev.quorate.internal.service.KeyHistory;
 import dev.quorate.service.Change;
@@ -10,6 +11,7 @@ import dev.quorate.types.BytesWriter;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -287,7 +289,36 @@ public final class KeyChanges {
         changes.written(writtenIndex, stampMicros);
         events.written(writtenIndex, stampMicros);
         messages.written(writtenIndex, stampMicros);
+        List<Change> erasures =
+                entities.unwritten.isEmpty()
+                        ? List.of()
+                        : entities.unwritten.stream()
+                                .filter(one ->
+                                        one.index() <= writtenIndex
+                                                && EventContent.isErasure(one.content()))
+                                .toList();
         entities.written(writtenIndex, stampMicros);
+        if (!erasures.isEmpty()) {
+            forgetBefore(erasures);
+        }
+    }
+
+    /// A watch from an old position must not get the messages of an erased entity (rule V11).
+    private void forgetBefore(List<Change> erasures) {
+        Map<Bytes, List<Change>> byKey =
+                erasures.stream().collect(Collectors.groupingBy(Change::key));
+        entityHistory.forget(event ->
+                byKey.getOrDefault(event.key(), List.of()).stream()
+                        .anyMatch(erasure ->
+                                event.stampMicros() <= erasure.stampMicros()
+                                        && !EventContent.isErasure(event.content())
+                                        && EventContent.typeOf(event.content())
+                                                .equals(EventContent.typeOf(erasure.content()))));
+    }
+
+    /// Drops the events of erasures, which have their keys.
+    public void forgetErasures() {
+        entityHistory.forget(event -> EventContent.isErasure(event.content()));
     }
 
     /// The written changes of keys.

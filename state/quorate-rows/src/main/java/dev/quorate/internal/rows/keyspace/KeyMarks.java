@@ -212,6 +212,11 @@ public final class KeyMarks {
         first = Math.max(first, position);
     }
 
+    /// Whether rows before a position may still be stored.
+    public boolean hasRowsBefore(long position) {
+        return oldest < position;
+    }
+
     /// The number of marks since it was opened.
     public long count() {
         return count;

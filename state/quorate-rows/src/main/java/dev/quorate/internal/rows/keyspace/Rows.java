@@ -105,10 +105,19 @@ public final class Rows {
     }
 
     /// Start of the rows of a replica's ordered indexes, which follow the marks and are as local.
-    /// They end at [#generations].
+    /// They end at [#indexesEnd].
     public static Bytes indexes(GroupId group) {
         return finish(
                 ByteBuffer.allocate(Long.BYTES + 2).putLong(group.value()).put(HEAD).put(INDEXES));
+    }
+
+    /// End of [#indexes]. The saved changes for watches follow.
+    public static Bytes indexesEnd(GroupId group) {
+        return finish(
+                ByteBuffer.allocate(Long.BYTES + 2)
+                        .putLong(group.value())
+                        .put(HEAD)
+                        .put((byte) (INDEXES + 1)));
     }
 
     /// Start of a group's rows.

@@ -43,6 +43,13 @@ public final class SavedChanges {
         }
     }
 
+    /// Removes the stored changes.
+    public static void remove(Engine engine, GroupId group) {
+        WriteSet row = new WriteSet();
+        row.remove(Rows.marks(group, ROW));
+        long _ = engine.write(row);
+    }
+
     /// Continues the stored changes, if they end at the applied index.
     public static void load(Engine engine, GroupId group, long appliedIndex, KeyChanges changes) {
         Bytes row = engine.persistent() ? engine.get(Rows.marks(group, ROW)) : null;

@@ -382,6 +382,17 @@ public class RowMachine implements TransactionalStateMachine, KeyedQueries, Held
         }
     }
 
+    /// Whether it keeps changes for the archive that are as old as this log time.
+    public final boolean recordsChangesUpTo(long micros) {
+        return recordings.hasChangesUpTo(micros);
+    }
+
+    /// Drops the events that name erased entities, and those that its last stop has saved.
+    public final void forgetErasures() {
+        changes.forgetErasures();
+        SavedChanges.remove(engine, group);
+    }
+
     /// Whether the rows outlast a restart, with their marks.
     protected final boolean isPersistent() {
         return engine.persistent();

@@ -77,6 +77,11 @@ public final class RowStorage implements AutoCloseable {
         Generations.removeAll(engine(), group);
     }
 
+    /// See [Engine#purge].
+    public void purge() {
+        engine().purge();
+    }
+
     /// The groups that have a state.
     public List<GroupId> groups() {
         return List.copyOf(files == null ? Generations.groups(engine()) : StateFile.groups(files));

@@ -126,6 +126,11 @@ final class LogRecording {
         keys.writeWith(set);
     }
 
+    boolean hasChangesUpTo(long micros) {
+        return stored.first() < stored.end()
+                && stored.chunk(stored.first()).latestMicros() <= micros;
+    }
+
     private void writeFields(BytesWriter out) {
         out.i64(number)
                 .i64(bytesMax)

@@ -129,6 +129,11 @@ public final class Recordings {
         idleMicros = 0;
     }
 
+    /// Whether it keeps changes that are as old as this log time.
+    public boolean hasChangesUpTo(long micros) {
+        return ofLog != null && ofLog.hasChangesUpTo(micros);
+    }
+
     /// Whether so many changes wait in memory that [#write] should follow.
     public boolean isWriteDue() {
         return ofLog != null && ofLog.changes().bytes() >= StoredRecording.CHUNK_BYTES;

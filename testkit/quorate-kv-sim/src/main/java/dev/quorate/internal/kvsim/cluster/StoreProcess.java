@@ -23,6 +23,7 @@ public final class StoreProcess extends SimScheduler {
     private final Map<Class<?>, Object> parts = new HashMap<>();
 
     private final FairQueue<Runnable> bodies = new FairQueue<>();
+    private final Map<Thread, Long> callers = new HashMap<>();
     private int cpus = Integer.MAX_VALUE;
     private int runningBodies;
 
@@ -49,8 +50,22 @@ public final class StoreProcess extends SimScheduler {
 
     @Override
     public void spawnPreemptible(long caller, Runnable operation) {
-        bodies.add(new FairQueue.Owner(caller), operation);
+        bodies.add(
+                new FairQueue.Owner(caller),
+                () -> {
+                    callers.put(Thread.currentThread(), caller);
+                    try {
+                        operation.run();
+                    } finally {
+                        callers.remove(Thread.currentThread());
+                    }
+                });
         startBodies();
+    }
+
+    @Override
+    public long currentCaller() {
+        return callers.getOrDefault(Thread.currentThread(), 0L);
     }
 
     private void startBodies() {

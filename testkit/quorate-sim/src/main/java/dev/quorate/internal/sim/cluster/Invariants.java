@@ -187,12 +187,7 @@ public final class Invariants {
                     replica.applied = Math.max(replica.applied, applied.index());
                 }
             }
-            case NodeInput.Flushed(GroupId group, long index) -> {
-                ReplicaFacts replica = replica(node, group);
-                if (replica != null) {
-                    replica.machineDurable = Math.max(replica.machineDurable, index);
-                }
-            }
+            case NodeInput.Flushed(GroupId group, long index) -> flushed(node, group, index);
             case NodeInput.ApplyFailed(GroupId group, String _) -> {
                 ReplicaFacts replica = replica(node, group);
                 if (replica != null) {
@@ -238,6 +233,7 @@ public final class Invariants {
                     NodeInput.WentBack _,
                     NodeInput.JournalShare _,
                     NodeInput.JournalPressed _,
+                    NodeInput.Purge _,
                     NodeInput.DiskMeasured _,
                     NodeInput.JournalFailed _,
                     NodeInput.Wakeup _ -> {}
@@ -330,7 +326,7 @@ public final class Invariants {
                     NodeEffect.Inspect _,
                     NodeEffect.Suspend _,
                     NodeEffect.FlushState _,
-                    NodeEffect.ShrinkJournal _,
+                    NodeEffect.ForJournal _,
                     NodeEffect.TakeSnapshot _,
                     NodeEffect.ReleaseSnapshot _,
                     NodeEffect.FetchSnapshot _,
@@ -439,6 +435,13 @@ public final class Invariants {
     private void ticket(NodeId node, long ticket) {
         long before = node(node).ticket(ticket);
         require(ticket > before, () -> node + " reuses ticket " + ticket + " after " + before);
+    }
+
+    private void flushed(NodeId node, GroupId group, long index) {
+        ReplicaFacts replica = replica(node, group);
+        if (replica != null) {
+            replica.machineDurable = Math.max(replica.machineDurable, index);
+        }
     }
 
     private void persisted(NodeId node, long ticket) {

@@ -48,6 +48,7 @@ public final class SimLanes {
     private final SimStorage storage;
     private final SimMachines factory;
     private final SimLane<List<ForJournal>> journal;
+    private final JournalWorker journalWorker;
     private final MachineWorkers workers;
     private final Map<GroupId, SimLane<ForStateMachine>> machines = new TreeMap<>();
     private final Map<GroupId, Long> longBatchNanos = new TreeMap<>();
@@ -66,12 +67,10 @@ public final class SimLanes {
         Snapshots snapshots = new Snapshots();
         StateGuard guard = storage.guard;
         ReplicaList created = guard == null ? new Created() : guard.following(new Created());
+        journalWorker = new JournalWorker(opened, created, this::post, log);
         journal =
                 new SimLane<>(
-                        node,
-                        new JournalWorker(opened, created, this::post, log),
-                        storage.disk::forceNanos,
-                        node::diesWhileWriting);
+                        node, journalWorker, storage.disk::forceNanos, node::diesWhileWriting);
         long flushNanos = node.world().config.shell().flushEvery().toNanos();
         workers =
                 new MachineWorkers(
@@ -325,5 +324,10 @@ public final class SimLanes {
     /// The views of snapshots, backups and checks that are open.
     public Stream<HeldViews.View> heldViews() {
         return factory.heldViews();
+    }
+
+    /// See [JournalWorker#purged].
+    public long purgedJournal() {
+        return journalWorker.purged();
     }
 }

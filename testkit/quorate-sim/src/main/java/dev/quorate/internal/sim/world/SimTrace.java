@@ -164,6 +164,7 @@ public final class SimTrace {
             case NodeInput.JournalShare(var group, boolean isOver) ->
                     group.value() * 269 + (isOver ? 1 : 0);
             case NodeInput.JournalPressed() -> 199;
+            case NodeInput.Purge purge -> purge.number() * 431;
             case NodeInput.DiskMeasured(var space) -> space.freeBytes();
             case NodeInput.MetadataRestored(var meta, var state) ->
                     meta.index() * 283 + state.hashCode();
@@ -241,6 +242,7 @@ public final class SimTrace {
             case NodeEffect.Suspend suspend -> suspend.group().value() * 337;
             case NodeEffect.FlushState(var group) -> group.value() * 419;
             case NodeEffect.ShrinkJournal() -> 421;
+            case NodeEffect.PurgeJournal(long number) -> number * 433;
             case NodeEffect.DropMetadata() -> 281;
             case NodeEffect.CopyShard copy -> copy.vshard().value() * 317L + copy.number();
             case NodeEffect.Traced(var trace) -> trace.toString().hashCode();

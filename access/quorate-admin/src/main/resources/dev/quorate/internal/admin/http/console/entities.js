@@ -28,7 +28,7 @@ export async function entitiesPage() {
         ['Waiting', one => number(one.count)],
         ['Size', one => bytes(one.bytes)],
       ], outbox.backlog, outbox.unknown ? `The backlog is not known: ${outbox.unknown}.` : 'All outboxes are empty.')),
-    card('outbox-failures', 'The oldest messages and tasks that fail',
+    card('outbox-failures', 'The oldest messages and tasks that fail; quorate outbox shows what is hidden',
       table([
         ['Sender', one => `${one.type} ${one.key}`, 'long'],
         ['Item', one => `${one.what} (${one.id})`, 'long'],

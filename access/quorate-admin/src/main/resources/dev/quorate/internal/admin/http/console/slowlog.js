@@ -1,4 +1,4 @@
-// The page of slow commands. Each read is a line in the audit log, so it reads only on request.
+// The page of slow commands and handlers. Each read is a line in the audit log, so it reads only on request.
 import {json} from './api.js';
 import {card, element, groupLink, heading, lacking, nodeLink, note, table, tinted} from './dom.js';
 import {NONE, millis, time} from './format.js';
@@ -27,9 +27,11 @@ async function read(cluster) {
   }
   const others = cluster.nodes.filter(one => one.id !== self && cluster.up.has(one.id));
   const logs = [own, ...await Promise.all(others.map(one => of(one.id).catch(() => null)))].filter(Boolean);
+  const merged = kind => logs.flatMap(log => (log[kind] ?? []).map(one => ({...one, node: log.node})))
+    .sort((a, b) => Date.parse(b.time) - Date.parse(a.time));
   return {
-    commands: logs.flatMap(log => log.commands.map(one => ({...one, node: log.node})))
-      .sort((a, b) => Date.parse(b.time) - Date.parse(a.time)),
+    commands: merged('commands'),
+    handlers: merged('handlers'),
     missing: cluster.nodes.map(one => one.id).filter(id => !logs.some(log => log.node === id)),
   };
 }
@@ -40,15 +42,28 @@ const tokenForm = failure => card('login', 'The slow log has keys and values, so
     element('label', {}, 'Token of a user, or from admin.token ', element('input', {type: 'password', name: 'token', autocomplete: 'off'})),
     element('button', {}, 'Show')));
 
+const handlersSection = handlers => element('section', {id: 'handlers', class: 'full tall'},
+  element('h2', {}, `Slow handlers of all nodes: ${handlers.length}`),
+  table([
+    ['Time', one => time(one.time), 'time'],
+    ['Took', one => millis(one.duration_micros), 'time'],
+    ['Waited', one => millis(one.wait_micros), 'wide'],
+    ['Node', one => nodeLink(one.node)],
+    ['Code', one => `${one.kind} ${one.type} ${one.message}`],
+    ['Key', one => element('code', {}, one.key), 'long'],
+    ['Trace', one => element('code', {}, one.trace_id), 'wide'],
+  ], handlers.slice(0, COMMANDS_SHOWN), ''));
+
 export async function slowLogPage(cluster) {
   latest ??= read(cluster);
-  const {failure, commands, missing} = await latest;
+  const {failure, commands, handlers, missing} = await latest;
   if (failure) {
     return [heading('Slow log'), tokenForm(failure)];
   }
   const count = commands.length > COMMANDS_SHOWN ? `the latest ${COMMANDS_SHOWN} of ${commands.length}` : commands.length;
   return [
     heading('Slow log'),
+    handlers.length > 0 && handlersSection(handlers),
     element('section', {id: 'commands', class: 'full tall'},
       element('form', {class: 'title'}, element('h2', {}, `Slow commands of all nodes: ${count}`), element('button', {}, 'Refresh')),
       lacking(missing, nodeLink),

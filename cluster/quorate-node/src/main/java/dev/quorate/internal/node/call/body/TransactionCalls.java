@@ -6,15 +6,18 @@ import dev.quorate.entity.EntityException;
 import dev.quorate.internal.entity.EntityFormats;
 import dev.quorate.internal.entity.EntityType;
 import dev.quorate.internal.entity.wire.EntityResult;
+import dev.quorate.internal.entity.wire.ErasedKeys;
 import dev.quorate.internal.machine.CauseWords;
 import dev.quorate.internal.node.GivingUp;
 import dev.quorate.internal.node.call.BodyScope;
+import dev.quorate.internal.node.call.CallObserver;
 import dev.quorate.internal.node.call.ClientNode;
 import dev.quorate.internal.node.call.EntityHost;
 import dev.quorate.internal.node.call.InactiveVersion;
 import dev.quorate.internal.node.call.MinDeadline;
 import dev.quorate.internal.node.transaction.SlotAccess;
 import dev.quorate.internal.node.transaction.TransactionJob;
+import dev.quorate.internal.observation.ObservedCall;
 import dev.quorate.internal.service.ServiceAnswer;
 import dev.quorate.internal.service.ServiceHost;
 import dev.quorate.internal.service.WorkingKey;
@@ -47,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -112,7 +116,36 @@ public final class TransactionCalls {
 
     private <R extends @Nullable Object> CompletableFuture<R> start(
             List<byte[]> keys, Function<Transaction, R> body, Duration deadline) {
-        BodyProfile profile = profiles.get(body.getClass());
+        return observed(keys, body, (profile, own) -> start(profile, keys, own, deadline));
+    }
+
+    /// Observes a transaction of this node's own code, under the name of the class that has its
+    /// body.
+    ///
+    /// @param start gets the profile of the body, and the body to run in its place
+    private <R extends @Nullable Object, T extends @Nullable Object> CompletableFuture<T> observed(
+            List<byte[]> keys,
+            Function<Transaction, R> body,
+            BiFunction<BodyProfile, Function<Transaction, R>, CompletableFuture<T>> start) {
+        var subject =
+                new CallObserver.Subject(
+                        ObservedCall.Work.TRANSACTION,
+                        "",
+                        body.getClass().getNestHost().getSimpleName(),
+                        () -> new String(keys.getFirst(), StandardCharsets.UTF_8),
+                        "");
+        ObservedCall call = node.observer().begin(subject);
+        return call.endWith(() ->
+                start.apply(
+                        profiles.get(body.getClass()),
+                        node.observer().around(subject, call, body)));
+    }
+
+    private <R extends @Nullable Object> CompletableFuture<R> start(
+            BodyProfile profile,
+            List<byte[]> keys,
+            Function<Transaction, R> body,
+            Duration deadline) {
         Source source = new Source(profile, node.id().value());
         Declared declared = declare(keys, profile.used);
         Function<KeyWorkspace, R> run =
@@ -172,22 +205,7 @@ public final class TransactionCalls {
             int slot = firstSlotOf(keys);
             KeptResult place =
                     new KeptResult.InMemory(SessionKey.of(id, KeySlot.vshardOfSlot(slot)), slot);
-            kept =
-                    await(
-                            startOnce(
-                                    place,
-                                    /* digest= */ null,
-                                    keys,
-                                    new Once<R>(
-                                            new Source(
-                                                    profiles.get(body.getClass()),
-                                                    node.id().value()),
-                                            codec,
-                                            body,
-                                            isFirst,
-                                            stored(request)),
-                                    deadline),
-                            deadline);
+            kept = awaitOnce(place, keys, codec, body, isFirst, request, deadline);
         } catch (RejectedException rejected) {
             if (isFirst.get() && rejected.outcome().code() == Outcome.Code.INVALID) {
                 throw rejected;
@@ -212,10 +230,33 @@ public final class TransactionCalls {
             Function<Transaction, R> body,
             Duration deadline) {
         KeptResult place = KeptResult.of(node, "transaction", idempotencyKey, keptFor);
-        Source source = new Source(profiles.get(body.getClass()), node.id().value());
-        Once<R> once = new Once<>(source, codec, body, new AtomicBoolean(), stored(request));
-        Bytes kept = await(startOnce(place, /* digest= */ null, keys, once, deadline), deadline);
+        Bytes kept = awaitOnce(place, keys, codec, body, new AtomicBoolean(), request, deadline);
         return valueOf(resultFor(request, kept), codec);
+    }
+
+    private <R extends @Nullable Object> Bytes awaitOnce(
+            KeptResult place,
+            List<byte[]> keys,
+            Codec<R> codec,
+            Function<Transaction, R> body,
+            AtomicBoolean isFirst,
+            long request,
+            Duration deadline) {
+        return await(
+                observed(
+                        keys,
+                        body,
+                        (profile, own) -> {
+                            Once<R> once =
+                                    new Once<>(
+                                            new Source(profile, node.id().value()),
+                                            codec,
+                                            own,
+                                            isFirst,
+                                            stored(request));
+                            return startOnce(place, /* digest= */ null, keys, once, deadline);
+                        }),
+                deadline);
     }
 
     /// The digest of a request of which only the keys are known, in any order.
@@ -231,7 +272,7 @@ public final class TransactionCalls {
 
     /// A result from before cluster version 8 fits every request.
     private static Bytes resultFor(long request, Bytes kept) {
-        BytesReader in = new BytesReader(kept);
+        BytesReader in = readerOf(kept);
         return in.u8() == BOUND_RESULT ? resultWith(request, in) : kept;
     }
 
@@ -272,9 +313,7 @@ public final class TransactionCalls {
                         keys,
                         new Once<R>(source, codec, body, new AtomicBoolean(), /* request= */ null),
                         deadline);
-        return digest == null
-                ? kept
-                : kept.thenApply(one -> resultWith(digest, new BytesReader(one)));
+        return digest == null ? kept : kept.thenApply(one -> resultWith(digest, readerOf(one)));
     }
 
     /// Where a transaction comes from.
@@ -348,6 +387,13 @@ public final class TransactionCalls {
         }
         List<GroupId> owners = node.owners().get();
         return !owners.isEmpty() && slots.byGroup(vshard -> owners.get(vshard.value())).size() == 1;
+    }
+
+    private static BytesReader readerOf(Bytes kept) {
+        if (kept.isEmpty()) {
+            throw ErasedKeys.resultErased();
+        }
+        return new BytesReader(kept);
     }
 
     private static Bytes resultWith(long digest, BytesReader kept) {

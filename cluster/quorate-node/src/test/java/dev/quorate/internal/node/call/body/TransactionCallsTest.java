@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.api.NotYet;
 import dev.quorate.internal.boundary.UserCode;
+import dev.quorate.internal.node.call.CallObserver;
 import dev.quorate.internal.node.call.ClientNode;
 import dev.quorate.internal.node.call.MinDeadline;
 import dev.quorate.internal.node.call.view.SnapshotPace;
@@ -305,7 +306,8 @@ class TransactionCallsTest {
                         () -> ClusterVersion.LATEST,
                         () -> node.view().groupOfVShard(),
                         UserCode.UNREPORTED,
-                        MinDeadline.NONE));
+                        MinDeadline.NONE,
+                        CallObserver.NONE));
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.quorate.app.cluster.DevProcess;
 import dev.quorate.app.cluster.ReadyFile;
 import dev.quorate.entities.Entities;
 import dev.quorate.entity.Entity;
+import dev.quorate.entity.Tasks;
 import dev.quorate.internal.admin.events.ClusterEvent;
 import dev.quorate.internal.admin.http.AdminApi;
 import dev.quorate.internal.admin.http.AdminClient;
@@ -16,10 +17,8 @@ import dev.quorate.internal.admin.http.AdminClient.AdminEndpoint;
 import dev.quorate.internal.admin.http.AdminRequests.BackupTarget;
 import dev.quorate.internal.admin.http.AdminRequests.MoveRange;
 import dev.quorate.internal.admin.http.AdminToken;
-import dev.quorate.internal.admin.http.EntitiesService;
 import dev.quorate.internal.admin.http.EventsService;
 import dev.quorate.internal.admin.http.LocksService;
-import dev.quorate.internal.admin.http.OutboxService;
 import dev.quorate.internal.admin.http.QueriesService;
 import dev.quorate.internal.admin.http.ReportJson;
 import dev.quorate.internal.admin.http.StandbyService;
@@ -31,9 +30,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,7 +84,6 @@ class ConsoleIT {
                     new BackupTarget(directory.resolve("backups").toString()));
             visit("backups", "#jobs", "n2backupdone");
             verifyLayout("backups");
-            verifyStandby();
             verifyActivity();
             assertThat(browser.log()).isEmpty();
             verifySlowLog(ready);
@@ -145,11 +145,7 @@ class ConsoleIT {
         Entity<Long> counter =
                 Entity.of("counter", 0L).onWrite(Add.class, (one, _) -> one.set(one.get() + 1));
         try (Quorate node = Quorate.startSingle(data, Entities.of(counter));
-                NodeAdmin admin =
-                        NodeAdmin.start(
-                                node,
-                                data,
-                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+                NodeAdmin admin = adminOf(node);
                 Browser started = Browser.start(directory.resolve("profile"))) {
             browser = started;
             browser.show(WIDE, 900, "light");
@@ -163,6 +159,78 @@ class ConsoleIT {
             verifyLayout("compact");
             assertThat(browser.log()).isEmpty();
         }
+    }
+
+    record Notify() {}
+
+    @Test
+    void anApplicationAndItsStandbyShowTheirProblems() throws Exception {
+        assumeTrue(Browser.isInstalled(), "Chromium is not installed");
+        Entity<Long> counter =
+                Entity.of("counter", 0L)
+                        .onWrite(
+                                Add.class,
+                                (one, _) -> {
+                                    one.start(new Notify());
+                                    return one.set(one.get() + 1);
+                                });
+        Tasks failing =
+                Tasks.of()
+                        .on(
+                                Notify.class,
+                                (_, _) -> {
+                                    throw new IllegalStateException(MARKUP);
+                                });
+        Path data = directory.resolve("node");
+        try (Quorate node = Quorate.startSingle(data, Entities.of(counter))) {
+            node.register(failing);
+            node.entity(counter, MARKUP).once("first").withDeadline(Clusters.READY).ask(new Add());
+        }
+
+        Entities next =
+                Entities.of(
+                        counter.backfill(
+                                "double",
+                                _ -> {
+                                    LockSupport.parkNanos(5_000_000);
+                                    throw new IllegalStateException("not yet");
+                                }));
+        try (Quorate node =
+                        Quorate.builder(data)
+                                .machines(next)
+                                .setting("redis.slowlog-threshold", "1ms")
+                                .start();
+                NodeAdmin admin = adminOf(node);
+                Browser started = Browser.start(directory.resolve("profile"))) {
+            node.register(failing);
+            browser = started;
+            browser.show(WIDE, 900, "light");
+            browser.open(admin.url() + "/");
+            verifyApplication(data);
+            verifyStandby(new AdminEndpoint(admin.url(), AdminToken.read(data)), next);
+        }
+    }
+
+    private static NodeAdmin adminOf(Quorate node) throws IOException {
+        return NodeAdmin.start(
+                node,
+                node.config().directory(),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    }
+
+    private void verifyApplication(Path data) throws IOException {
+        visit("entities", "#entities", "counter (idempotency keys)1");
+        awaitText("#outbox-failures", "counter ‹hidden›Notify");
+        assertThat(text("#outbox-failures")).as("what a viewer sees").doesNotContain(MARKUP);
+        assertThat(text("#outbox")).contains("counter", "Notify");
+        awaitText("#backfills", "doublefailing");
+        verifyLayout("entities");
+        visit("", "#problems", "backfill");
+
+        visit("slowlog", "#login", "needs the role operator");
+        enterToken(data);
+        awaitText("#handlers", "handler counter backfill" + MARKUP);
+        verifyLayout("handlers");
     }
 
     private static AdminEndpoint endpoint(ReadyFile.Node node) throws IOException {
@@ -234,7 +302,7 @@ class ConsoleIT {
 
     /// A transaction is too short to be seen reliably, so the page also gets a document with one.
     private void verifyActivity() throws IOException {
-        verifyEntities();
+        visit("entities", "#entities", "stores no entities");
         verifyLocks();
         visit("activity", "#queries", "No query is running");
         browser.run(
@@ -292,61 +360,34 @@ class ConsoleIT {
     }
 
     /// The page of backups with the document of a standby.
-    private void verifyStandby() throws IOException {
-        browser.run(
-                """
-                const unchanged = window.fetch;
-                window.fetch = async (path, options) =>
-                  path === 'v1/standby' ? Response.json(%s) : unchanged(path, options);
-                dispatchEvent(new Event('hashchange'));
-                """
-                        .formatted(
-                                ReportJson.write(
-                                        new StandbyService.StandbyDocument(
-                                                "standby",
-                                                "following",
-                                                "s3://west/prod",
-                                                Instant.now().toString(),
-                                                2.5,
-                                                1_024,
-                                                2,
-                                                MARKUP,
-                                                true,
-                                                ""))));
-        awaitText("#standby", MARKUP);
-        assertThat(text("#standby")).contains("standby, following", "s3://west/prod", "Lag2", "n2");
-        verifyLayout("standby");
-    }
+    private void verifyStandby(AdminEndpoint source, Entities program) throws IOException {
+        String archive = directory.resolve("archive").toString();
+        Path data = directory.resolve("standby");
+        try (Quorate node = Quorate.startSingle(data, program);
+                NodeAdmin admin = adminOf(node);
+                AdminClient client = new AdminClient()) {
+            client.call(source, AdminApi.ARCHIVE_START, new BackupTarget(archive));
+            AdminEndpoint standby = new AdminEndpoint(admin.url(), AdminToken.read(data));
+            await().atMost(Clusters.READY)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .ignoreExceptions()
+                    .until(() -> {
+                        // it fails until the archive has its first backup
+                        if (client.call(standby, AdminApi.STANDBY).role().equals("standby")) {
+                            return true;
+                        }
+                        client.call(
+                                standby,
+                                AdminApi.STANDBY_FOLLOW,
+                                new StandbyService.FollowRequest(archive, null, null));
+                        return false;
+                    });
 
-    /// The ready node has none, so the page also gets the document of an application.
-    private void verifyEntities() throws IOException {
-        visit("entities", "#entities", "stores no entities");
-        browser.run(
-                """
-                const real = window.fetch;
-                window.fetch = async (path, options) =>
-                    path === 'v1/entities' ? Response.json(%s)
-                        : path === 'v1/outbox' ? Response.json(%s) : real(path, options);
-                dispatchEvent(new Event('hashchange'));
-                """
-                        .formatted(
-                                ReportJson.write(
-                                        new EntitiesService.EntitiesDocument(
-                                                List.of(
-                                                        new EntitiesService.ListedType(
-                                                                MARKUP + "#once", 1200, 4096)),
-                                                "",
-                                                List.of(
-                                                        new EntitiesService.ListedBackfill(
-                                                                "user", MARKUP, "running", 42, 0,
-                                                                List.of())))),
-                                ReportJson.write(
-                                        new OutboxService.OutboxDocument(
-                                                List.of(), List.of(), "", "", List.of(MARKUP)))));
-        awaitText("#outbox", "paused classes of tasks: " + MARKUP);
-        awaitText("#entities", MARKUP + " (idempotency keys)1,200");
-        awaitText("#backfills", MARKUP + "running42 %");
-        verifyLayout("entities");
+            browser.open(admin.url() + "/");
+            visit("backups", "#standby", "standby, following");
+            assertThat(text("#standby")).contains(archive, "Lag", "n1");
+            verifyLayout("standby");
+        }
     }
 
     /// Users choose the names and values, so the page also gets a document with markup.
@@ -388,12 +429,15 @@ class ConsoleIT {
                 "document.querySelector('input').value = '€';"
                         + " document.querySelector('button').click()");
         awaitText("#login", "The token is not valid");
-        String token = Files.readString(Path.of(ready.nodes().getFirst().dir(), "admin.token"));
-        browser.run(
-                "document.querySelector('input').value = '%s'; document.querySelector('button').click()"
-                        .formatted(token.strip()));
+        enterToken(Path.of(ready.nodes().getFirst().dir()));
         awaitText("#commands", "ECHO " + MARKUP);
         verifyLayout("slowlog");
+    }
+
+    private void enterToken(Path node) throws IOException {
+        browser.run(
+                "document.querySelector('input').value = '%s'; document.querySelector('button').click()"
+                        .formatted(Files.readString(node.resolve("admin.token")).strip()));
     }
 
     private void verifyDeadNode(ReadyFile ready) throws IOException {

@@ -85,12 +85,14 @@ public final class ErasedTickets {
 
     private final SimEntities program;
     private final SimCluster cluster;
+    private final SimIndexFiles indexes;
     private final Map<String, Long> edits = new TreeMap<>();
 
     /// Calls with idempotency keys whose replies have the text.
     private final List<Function<SimEntities.Running, Ticket>> repeatable = new ArrayList<>();
 
-    private ErasedTickets(SimEntities program) {
+    private ErasedTickets(SimEntities program, SimIndexFiles indexes) {
+        this.indexes = indexes;
         this.program = program;
         cluster = program.cluster;
     }
@@ -111,7 +113,7 @@ public final class ErasedTickets {
             program.starting =
                     (process, hosted) -> ((HostedTables) hosted.tables()).runIn(files.of(process));
             program.tasks = _ -> Tasks.of().on(Remind.class, (_, _) -> null);
-            new ErasedTickets(program).run();
+            new ErasedTickets(program, files).run();
             return program.counts;
         } finally {
             program.close();
@@ -121,6 +123,8 @@ public final class ErasedTickets {
     private void run() {
         program.start(StoreScenario.STORE_CALM.config(program.random), 1);
         program.run(_ -> IntStream.range(0, 24).forEach(this::spreadText));
+        cluster.simulation().run(Duration.ofSeconds(1));
+        indexes.isStalled = program.random.chance(0.5); // so the last purges must wait for them
 
         program.load(_ -> edit(program.random.pick(KEPT)));
         program.spawn(_ ->
@@ -238,6 +242,10 @@ public final class ErasedTickets {
                 "all purges to end",
                 Duration.ofMinutes(3),
                 () -> {
+                    if (purges.values().stream()
+                            .allMatch(one -> one.status().detail().contains("index"))) {
+                        indexes.isStalled = false;
+                    }
                     // one fails if a replica has moved meanwhile
                     purges.values().stream()
                             .filter(one -> one.status().state() == NodePurge.State.FAILED)

@@ -31,6 +31,9 @@ public final class SimIndexFiles {
     /// Whether files are damaged or lost, writes fail, and threads stall.
     boolean hasFaults;
 
+    /// While it is set, no indexer makes a step.
+    public boolean isStalled;
+
     /// The nodes on which that has happened to files.
     final Set<NodeId> harmed = new TreeSet<>();
 
@@ -96,7 +99,13 @@ public final class SimIndexFiles {
                                         hasFaults && random.chance(0.05)
                                                 ? 600 * MILLISECOND
                                                 : 5 * MILLISECOND),
-                        () -> ScopedValue.where(OTHER_HELPER, isOther).run(task));
+                        () -> {
+                            if (isStalled) {
+                                schedule(500 * MILLISECOND, task);
+                            } else {
+                                ScopedValue.where(OTHER_HELPER, isOther).run(task);
+                            }
+                        });
             }
 
             @Override

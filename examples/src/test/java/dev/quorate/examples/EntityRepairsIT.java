@@ -151,6 +151,10 @@ class EntityRepairsIT {
                 .contains("no field \"prio\"");
         assertThat(entity(1, "--patch", "{\"priority\":\"High\"}"))
                 .contains("invalid", "Nothing was changed");
+        ticket("acme/1").ask(new Edit());
+        assertThat(entity(1, "acme/1", "--patch", "{\"edits\":null}"))
+                .contains("edits cannot be null");
+        entity(0, "acme/1", "--patch", "{\"edits\":0}");
         assertThat(entity(0, "acme/1", "--patch", "{\"priority\":\"HIGH\"}", "--dry-run"))
                 .contains("acme/1: priority: \"LOW\" -> \"HIGH\"");
         assertThat(countHigh()).isZero();
@@ -170,10 +174,14 @@ class EntityRepairsIT {
 
                 {"key":"acme/1","revision":"0","patch":{"cost":9}}
                 {"key":"gone","patch":{"cost":9}}
+                {"key":"acme/2","revision":"0","patch":{"priority":"HIGH"}}
                 """,
                 StandardCharsets.UTF_16LE);
         assertThat(entity(1, "--patch-file", file))
-                .contains("Patched: 1", "changed meanwhile", "gone: skipped");
+                .contains(
+                        "Patched: 1; unchanged: 1; skipped: 2",
+                        "changed meanwhile",
+                        "gone: skipped");
         assertThat(ticket("other\n1").ask(new Get()))
                 .isEqualTo(new Ticket(Priority.LOW, new Owner("Zoë"), new BigDecimal("0.10"), 0));
         assertThat(ticket("acme/1").ask(new Get()).cost()).isEqualTo(NEW.cost());

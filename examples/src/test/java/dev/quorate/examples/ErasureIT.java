@@ -172,7 +172,7 @@ class ErasureIT {
             Quorate node = cluster.node(1);
             erase(node, first);
             assertThat(EntityOperationsIT.command(1, node, first, "purge"))
-                    .contains("Erased data may remain", "Node 3");
+                    .contains("Erased data may remain", "n3 was not purged");
 
             AtomicBoolean isPurged = new AtomicBoolean();
             CompletableFuture<Void> writer =

@@ -185,6 +185,13 @@ public final class Main implements Runnable {
             return helped;
         }
         CommandLine line = parsed.commandSpec().commandLine();
+        // Java has replaced the bytes that it could not decode
+        if (parsed.originalArgs().stream().anyMatch(word -> word.contains("\uFFFD"))) {
+            throw new ParameterException(
+                    line,
+                    "An argument is no valid text in this locale, so it would name another key or"
+                            + " value. Write it in UTF-8, and set LC_ALL=C.UTF-8.");
+        }
         PrintWriter out = line.getOut();
         PrintWriter err = line.getErr();
         line.setOut(new TerminalWriter(out)).setErr(new TerminalWriter(err));

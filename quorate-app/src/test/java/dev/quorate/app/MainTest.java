@@ -55,6 +55,12 @@ class MainTest {
     }
 
     @Test
+    void anArgumentThatJavaCouldNotDecodeIsRefused() {
+        assertThat(run("erase", "ticket", "m\uFFFDller")).isEqualTo(2);
+        assertThat(err.toString()).contains("UTF-8");
+    }
+
+    @Test
     void aKeyThatBeginsWithADashIsNoClusterOfOptions() {
         assertThat(run("entity", "counter", "-hello", "--delete")).isEqualTo(2);
         assertThat(operands("entity", "--delete", "--", "counter", "-hello"))

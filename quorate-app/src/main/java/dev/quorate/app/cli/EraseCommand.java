@@ -68,9 +68,12 @@ public final class EraseCommand implements Callable<Integer> {
                     EntityErasure.repeat(from -> step(from, /* onlyCounts= */ false, progress));
             options.print(
                     erased,
-                    "Erased "
-                            + sentenceOf(erased)
-                            + ". The nodes' files have the data until `quorate purge`.\n");
+                    erased.equals(Erased.NONE)
+                            ? "Nothing was erased: no entity, message or kept result has such a"
+                                    + " key.\n"
+                            : "Erased "
+                                    + sentenceOf(erased)
+                                    + ". The nodes' files have the data until `quorate purge`.\n");
             return 0;
         } catch (RejectedException unfinished) {
             throw new CommandFailure(

@@ -74,7 +74,7 @@ public final class PurgeCommand implements Callable<Integer> {
             return Optional.of(
                     options.first((client, entry) -> client.call(entry.to(node), route)));
         } catch (CommandFailure failure) {
-            failures.add("Node " + node + ": " + failure.getMessage());
+            failures.add("n" + node + " was not purged: " + failure.getMessage());
             return Optional.empty();
         }
     }
@@ -106,7 +106,7 @@ public final class PurgeCommand implements Callable<Integer> {
         boolean hasRestarted = purge.id() < idsByNode.getOrDefault(purge.node(), 0L);
         if (hasRestarted || purge.state().equals("failed")) {
             failures.add(
-                    "Node %d: %s."
+                    "n%d was not purged: %s."
                             .formatted(
                                     purge.node(),
                                     hasRestarted ? "it has restarted" : purge.detail()));

@@ -89,7 +89,7 @@ public final class NodePurge {
                     new PurgeStatus(
                             Math.max(status.id() + 1, gateway.scheduler().wallMicros()),
                             State.RUNNING,
-                            "its start");
+                            "its replicas to begin");
             wasRunning = status.state() == State.RUNNING;
             status = begun;
         }

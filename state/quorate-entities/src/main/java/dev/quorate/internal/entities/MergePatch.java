@@ -13,6 +13,7 @@ import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -40,9 +41,6 @@ record MergePatch(PatchResult result, Bytes next) {
         EntityType type = handlers.type(request.type());
         Bytes stored = valueOf(type, head);
         String revision = PatchResult.revisionOf(stored);
-        if (!request.revision().isEmpty() && !request.revision().equals(revision)) {
-            return ended(Status.CONFLICT, revision, List.of());
-        }
         JsonNode old = ExactJson.ofStored(stored);
         JsonNode merged = merged(old.deepCopy(), ExactJson.parse(request.patch()));
         List<String> differences = new ArrayList<>();
@@ -50,11 +48,14 @@ record MergePatch(PatchResult result, Bytes next) {
         if (differences.isEmpty()) {
             return ended(Status.UNCHANGED, revision, differences);
         }
+        if (!request.revision().isEmpty() && !request.revision().equals(revision)) {
+            return ended(Status.CONFLICT, revision, List.of());
+        }
         Bytes next = ExactJson.write(merged);
         String fault =
                 old.isBinary()
                         ? "the stored value is no JSON"
-                        : faultOf(handlers, type, next, stored);
+                        : faultOf(handlers, type, request, next, stored);
         return fault.isEmpty()
                 ? new MergePatch(new PatchResult(Status.PATCHED, revision, differences), next)
                 : ended(Status.INVALID, revision, List.of(Handlers.shortened(fault)));
@@ -108,16 +109,38 @@ record MergePatch(PatchResult result, Bytes next) {
                 : text;
     }
 
+    /// Empty unless the patch removes a field of a primitive type, which would be read as 0 or
+    /// false.
+    private static String zeroed(JsonNode patch, JsonNode read) {
+        for (Map.Entry<String, JsonNode> member : patch.properties()) {
+            JsonNode value = read.path(member.getKey());
+            String fault =
+                    member.getValue().isNull() && (value.isNumber() || value.isBoolean())
+                            ? "%s cannot be null, and would be read as %s"
+                                    .formatted(member.getKey(), value)
+                            : zeroed(member.getValue(), value);
+            if (!fault.isEmpty()) {
+                return fault;
+            }
+        }
+        return "";
+    }
+
     /// Empty if a handler could have stored the value.
-    private static String faultOf(Handlers handlers, EntityType type, Bytes next, Bytes stored) {
+    private static String faultOf(
+            Handlers handlers,
+            EntityType type,
+            EntityRequest.Patch request,
+            Bytes next,
+            Bytes stored) {
         try {
             @Nullable Object value = type.read("", next).<@Nullable Object>value();
             if (value == null) {
                 return "a value cannot be null";
             }
-            var _ = type.value().encodeVerified(value);
+            JsonNode read = ExactJson.ofStored(type.value().encodeVerified(value));
             handlers.tables().requireFit(type.name(), "", null, value, () -> stored);
-            return "";
+            return zeroed(ExactJson.parse(request.patch()), read);
         } catch (UnknownCommand | EntityException invalid) {
             return invalid.getCause() instanceof ReadBack.Altered altered
                     ? "its classes would store something else at " + altered.path

@@ -47,7 +47,7 @@ final class UnfitValues {
     static QueryFailure failure(String row) {
         return QueryFailure.permanent(
                 Outcome.Code.REFUSED,
-                "a stored value cannot be read, so the result would be wrong: %s. Run a program that reads it, or repair it with backfillJson"
+                "a stored value cannot be read, so the result would be wrong: %s. Run a program that reads it, or repair it with backfillJson or `quorate entity --patch`"
                         .formatted(row));
     }
 

@@ -42,8 +42,7 @@ public final class ErasureService implements HttpService {
     public void routing(HttpRules rules) {
         AdminApi.ENTITIES_ERASE.serve(
                 rules,
-                (request, body) ->
-                        attempt("The erasure has not ended", () -> erase(request.user(), body)));
+                (request, body) -> attempt("Cannot erase", () -> erase(request.user(), body)));
         AdminApi.PURGE.serve(
                 rules,
                 (_, _) ->

@@ -55,7 +55,7 @@ final class ProgramProblems {
                                 values.count(),
                                 Evidence.withMarkedKeys(Stream.of(values.example()))),
                 "Nothing is lost, but the calls and queries that need them fail. Run a program that"
-                        + " reads them, or repair them with backfillJson.");
+                    + " reads them, or repair them with backfillJson or `quorate entity --patch`.");
     }
 
     private static Problem running(ProgramRecord.Step step, BackfillProgress progress) {

@@ -185,7 +185,7 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
-            <!-- makes the cache with which nodes start in half the time: docs/adr/0016 -->
+            <!-- makes the cache with which nodes start in half the time: docs/adr/0059 -->
             <id>rehearsal</id>
             <phase>package</phase>
             <goals><goal>exec</goal></goals>

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
 /// Runs a small cluster once when Quorate is built, and records the classes that Java loads in a
-/// cache that halves the start time of a node (docs/adr/0016).
+/// cache that halves the start time of a node (docs/adr/0059).
 ///
 /// The cache is optional, so a failure is printed and does not stop the build.
 public final class ClassCacheBuilder {

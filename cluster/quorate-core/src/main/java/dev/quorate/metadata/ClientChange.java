@@ -7,7 +7,7 @@ import dev.quorate.types.Bytes;
 import dev.quorate.types.NodeId;
 import java.util.List;
 
-/// A change of the sessions, claims and timed locks of clients (docs/adr/0085). Late and repeated
+/// A change of the sessions, claims and timed locks of clients (docs/adr/0020). Late and repeated
 /// copies are harmless. A rejection has the form of a [dev.quorate.internal.metadata.ClaimRefusal].
 public sealed interface ClientChange extends RegistryChange {
     /// Opens a session, unless one with this nonce exists.

@@ -39,7 +39,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `quorate doctor`: checks the machines and the network of a cluster (ADR 78).
+/// `quorate doctor`: checks the machines and the network of a cluster (ADR 55).
 @Command(
         name = "doctor",
         description = {

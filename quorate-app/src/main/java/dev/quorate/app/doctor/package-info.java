@@ -1,4 +1,4 @@
-/// `quorate doctor` on machines whose nodes do not run, and its output (ADR 78).
+/// `quorate doctor` on machines whose nodes do not run, and its output (ADR 55).
 @NullMarked
 package dev.quorate.app.doctor;
 

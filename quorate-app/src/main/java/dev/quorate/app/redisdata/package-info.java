@@ -1,4 +1,4 @@
-/// Moves keys from Redis into a cluster and back, as a client of both (ADR 0053).
+/// Moves keys from Redis into a cluster and back, as a client of both (ADR 53).
 ///
 /// Start with [dev.quorate.app.redisdata.RedisImport] and [dev.quorate.app.redisdata.RedisExport].
 /// Depends on `kv.rdb`, `kv.command`, `app.cluster` and `app.output`.

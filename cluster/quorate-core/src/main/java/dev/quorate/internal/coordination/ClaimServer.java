@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// Serves the sessions, claims and timed locks of clients on one node (docs/adr/0085). It holds
+/// Serves the sessions, claims and timed locks of clients on one node (docs/adr/0020). It holds
 /// nothing for them: all that outlasts a call is in group 0, so any node can take the next one.
 ///
 /// Not thread-safe; the receivers of effects and replies must not call back.

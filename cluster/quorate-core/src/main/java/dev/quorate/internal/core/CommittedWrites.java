@@ -10,7 +10,7 @@ import dev.quorate.types.NodeId;
 ///
 /// The extension works like a lease: the node that has proposed the entry renews it every two
 /// seconds, and sends each renewal to the node that has forwarded the write. So an outage still
-/// ends the write within seconds (ADR 70).
+/// ends the write within seconds (ADR 54).
 final class CommittedWrites {
     /// A renewal is sent this long before the deadline, so that it arrives in time.
     private static final long MARGIN_NANOS = 1_000_000_000;

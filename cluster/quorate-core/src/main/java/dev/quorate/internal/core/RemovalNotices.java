@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One peer is enough for a removal that group 0 has committed, because it is final. A recovery is
 /// decided by a minority, and wrongly if the other nodes still work. So its notice counts only if
-/// group 0 has no leader for a while (ADR 110).
+/// group 0 has no leader for a while (ADR 36).
 final class RemovalNotices {
     /// Time for the nodes of a majority to start, and to elect a leader.
     private static final long GRACE_NANOS = 15_000_000_000L;

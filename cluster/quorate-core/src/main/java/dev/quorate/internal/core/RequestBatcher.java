@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Starts requests in batches that grow with the load, so that they share fsyncs, packets and
-/// wake-ups of threads (ADR 58).
+/// wake-ups of threads (ADR 29).
 ///
 /// The load is the most requests that were in progress at once lately. A batch starts when it has
 /// half of them, so that one fills while the other runs. No request waits under a light load, and

@@ -1,5 +1,5 @@
 /// State machines whose messages run only on the leader: the log carries the rows that a handler
-/// has changed, its *effect* (ADR 96, rules E1 to E13).
+/// has changed, its *effect* (ADR 82, rules E1 to E13).
 @NullMarked
 package dev.quorate.internal.effect;
 

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Decides how a member replies to the [Inquiry] of a node that has proved the cluster's secret
-/// (rules F1 and F4 of ADR 83). Not thread-safe.
+/// (rules F1 and F4 of ADR 2). Not thread-safe.
 public final class AdmissionPolicy {
     private static final long SECOND_NANOS = 1_000_000_000;
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Takes a node from an empty directory into a cluster: it asks all founders in rounds, until one
-/// admits it or it founds the cluster itself (rules F1, F2 and F5 of ADR 83, and F6 of ADR 95).
+/// admits it or it founds the cluster itself (rules F1, F2 and F5 of ADR 2, and F6 of ADR 2).
 ///
 /// A state machine for one key and one process. The caller passes on inquiries and replies, and
 /// calls [#step] after each and at the time that [Sleep] names. Not thread-safe.

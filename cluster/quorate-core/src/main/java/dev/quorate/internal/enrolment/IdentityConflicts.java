@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// The copied directories, emptied ones and second clusters that one node has met lately (ADR 95).
+/// The copied directories, emptied ones and second clusters that one node has met lately (ADR 2).
 /// Each is listed for as long as it is met again. Not thread-safe.
 public final class IdentityConflicts {
     private static final long KEPT_NANOS = 30_000_000_000L;

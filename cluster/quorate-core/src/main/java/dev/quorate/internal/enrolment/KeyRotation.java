@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Replaces a node's key by overlap (ADR 81): stages the next key in group 0, waits until every
+/// Replaces a node's key by overlap (ADR 12): stages the next key in group 0, waits until every
 /// node has it on disk, switches to it, and confirms it, which ends the old key.
 ///
 /// The next key exists only in memory until the switch. After a restart, a staged key is therefore

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /// States that a directory belongs to a cluster. Members send it to founders that they do not hear,
-/// so that an emptied one founds no second cluster (rule F6 of ADR 95).
+/// so that an emptied one founds no second cluster (rule F6 of ADR 2).
 ///
 /// @param name the sender's announced address
 /// @param copyOf if the sender has refused to start in another node's directory, that node's name;

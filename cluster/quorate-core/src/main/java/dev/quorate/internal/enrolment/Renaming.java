@@ -3,7 +3,7 @@ package dev.quorate.internal.enrolment;
 import java.util.List;
 
 /// Decides whether a directory may run under another name than the one that it has saved (rule F7
-/// of ADR 95). If it is a copy, it and its original could vote on both sides of a partition.
+/// of ADR 2). If it is a copy, it and its original could vote on both sides of a partition.
 ///
 /// @param saved the node's address in its catalog or ticket
 /// @param name the address that it announces now

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which credential each user has when its sources differ: `redis.password-file`, the rules
-/// of `ACL SETUSER`, a backup and a reset (ADR 110). Pure. Passwords appear only as hashes.
+/// of `ACL SETUSER`, a backup and a reset (ADR 36). Pure. Passwords appear only as hashes.
 ///
 /// - **U1** A start with a file replaces `nopass` in the rules of the Redis user `default`.
 /// - **U2** The file's password in these rules follows the file. Other passwords stay.

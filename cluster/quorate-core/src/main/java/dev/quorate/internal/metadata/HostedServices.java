@@ -16,7 +16,7 @@ import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Which services the program of each node hosts, as values in the registry (ADR 68). A node
+/// Which services the program of each node hosts, as values in the registry (ADR 41). A node
 /// announces its list before it registers a start, and the list counts while the node is down.
 public record HostedServices(MetadataView view) {
     private static final String KIND = "hosted-services";

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The users whose revocation a recovery may have lost (rule U6 of ADR 110). The recovery stores a
+/// The users whose revocation a recovery may have lost (rule U6 of ADR 36). The recovery stores a
 /// fingerprint of each credential, so a user is listed until all its old credentials are gone, or
 /// an operator confirms the list. Pure.
 public final class RevivedUsers {

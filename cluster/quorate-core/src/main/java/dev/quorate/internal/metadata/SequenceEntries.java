@@ -9,7 +9,7 @@ import dev.quorate.types.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The entries that advance and drop sequences (docs/adr/0073). Each is rejected unless the view
+/// The entries that advance and drop sequences (docs/adr/0020). Each is rejected unless the view
 /// that it was made from is still right about its sequence, so late copies are harmless.
 ///
 /// A dropped sequence leaves its last number in a *tombstone*, above which a new one begins. Names

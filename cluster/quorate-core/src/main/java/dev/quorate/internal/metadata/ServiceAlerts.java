@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The services that approach or exceed their memory budget on some node, as values in the registry
-/// (ADR 69). Each node writes its own.
+/// (ADR 41). Each node writes its own.
 public record ServiceAlerts(MetadataView view) {
     private static final String KIND = "service-memory";
     private static final String NAME = "nodes";

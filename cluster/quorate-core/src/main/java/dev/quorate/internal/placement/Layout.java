@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Changes a cluster between its two layouts (ADR 108): *compact*, with all vShards in one group,
+/// Changes a cluster between its two layouts (ADR 107): *compact*, with all vShards in one group,
 /// and *spread*. A pure function of the state of group 0 and the load.
 ///
 /// One entry records the layout and begins all its moves, so a change needs no state of its own,

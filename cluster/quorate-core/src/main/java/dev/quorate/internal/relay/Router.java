@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the route from one node to each of its peers: the direct link, or one other node as a
-/// relay (ADR 75).
+/// relay (ADR 4).
 ///
 /// A link that is down, or leaves a keepalive unanswered, for a second makes the router send a
 /// [RouteProbe] through other nodes. It switches when the peer has answered twice in sequence

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Holds requests back on a leader until their slots or keys are free as of the end of its log, so
 /// that they are appended directly behind the releasing entry. Writes to one slot go first; the
 /// others go by age, and none overtakes an older one with which it conflicts. The exception is a
-/// wide reader, such as a snapshot, while it waits for a long transaction (ADR 67).
+/// wide reader, such as a snapshot, while it waits for a long transaction (ADR 45).
 ///
 /// It serves only progress: locks are checked again at apply (rule R26). One instance per term.
 ///

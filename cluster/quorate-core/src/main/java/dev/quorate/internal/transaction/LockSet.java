@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// What a request locks: whole slots, or some keys in them (ADR 86). Two sets conflict if they
+/// What a request locks: whole slots, or some keys in them (ADR 46). Two sets conflict if they
 /// share a key, or if they share a slot and either is whole (rule L1). Immutable.
 ///
 /// A key is named by its slot and a hash, so keys with equal hashes share a lock.

@@ -14,7 +14,7 @@ import dev.quorate.types.LogPosition;
 import dev.quorate.types.Member;
 import org.junit.jupiter.api.Test;
 
-/// The work that a busy group leaves out (ADR 58).
+/// The work that a busy group leaves out (ADR 29).
 class RaftLoadTest {
 
     private static final RaftInput READ = new RaftInput.Read(42, false);

@@ -1,4 +1,4 @@
-/// The mapping between Java objects and JSON that nodes and clients share (ADR 109). Start with
+/// The mapping between Java objects and JSON that nodes and clients share (ADR 97). Start with
 /// [JsonMapping].
 @NullMarked
 package dev.quorate.internal.mapping;

@@ -26,7 +26,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// A value returns as it was written, or is refused with its field (ADR 109).
+/// A value returns as it was written, or is refused with its field (ADR 97).
 class ExactJsonTest {
     private static final int FIELD_OF_VERSION_6 = 0x5000_0001;
 

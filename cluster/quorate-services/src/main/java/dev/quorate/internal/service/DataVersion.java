@@ -5,7 +5,7 @@ import dev.quorate.internal.types.ClusterVersion;
 import dev.quorate.service.Codec;
 
 /// The version field of requests, saved states, and moved or stored keys: the version of the
-/// service, and a flag for data that must be decoded [strictly][Codec#strict] (ADR 65).
+/// service, and a flag for data that must be decoded [strictly][Codec#strict] (ADR 41).
 public final class DataVersion {
     private static final int STRICT = 1 << 30;
 

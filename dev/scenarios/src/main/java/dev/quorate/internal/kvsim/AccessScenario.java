@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// Routine steps of operators, which must neither open nor stop the store's cluster (ADR 110).
+/// Routine steps of operators, which must neither open nor stop the store's cluster (ADR 36).
 public enum AccessScenario implements CountingScenario {
     /// Password files, rules, restores and resets in any order, with crashes and partitions.
     STORE_CREDENTIALS,

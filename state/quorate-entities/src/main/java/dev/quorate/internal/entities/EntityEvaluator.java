@@ -35,7 +35,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the messages, transactions and timers of one group on its leader, and turns each into an
-/// effect (ADR 96, ADR 107).
+/// effect (ADR 82, ADR 107).
 ///
 /// 1. [#submit] queues each request behind the others of its caller for the same entity.
 /// 2. [#run] takes work from the [FairQueue] until the [TimeSlice] is used up. The lane then does

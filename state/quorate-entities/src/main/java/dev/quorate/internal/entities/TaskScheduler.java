@@ -41,7 +41,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when the tasks of the groups that this node leads run (ADR 102, ADR 111). It is a step
+/// Decides when the tasks of the groups that this node leads run (ADR 102, ADR 102). It is a step
 /// machine: [TaskRunner] gives it the inputs and the time, and performs its effects. Not
 /// thread-safe.
 ///

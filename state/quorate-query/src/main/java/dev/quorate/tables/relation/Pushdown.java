@@ -19,7 +19,7 @@ import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Predicate pushdown: conditions on the columns of a step, which a later step will check (ADR 88).
+/// Predicate pushdown: conditions on the columns of a step, which a later step will check (ADR 49).
 /// The step may therefore leave out rows that fail one. Null fails all of them, so this also holds
 /// below an outer join.
 ///

@@ -37,7 +37,7 @@ import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
-/// Scores the rows of one group by BM25, with the MaxScore algorithm (ADR 88). A term is
+/// Scores the rows of one group by BM25, with the MaxScore algorithm (ADR 49). A term is
 /// *essential* unless a row with only that term and weaker ones must stay below the threshold. Only
 /// rows with an essential term are candidates.
 final class TextScorer {

@@ -3,7 +3,7 @@ package dev.quorate.tables.search;
 import java.util.PriorityQueue;
 
 /// The highest scores that a text search has found in all groups of one node. A row with a lower
-/// score cannot be among the node's hits, so later groups skip it (ADR 88). Thread-safe.
+/// score cannot be among the node's hits, so later groups skip it (ADR 49). Thread-safe.
 final class TopScores {
     private final int count;
     private final PriorityQueue<Float> best = new PriorityQueue<>();

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
-/// Declares, lists and drops tables (ADR 61). Thread-safe.
+/// Declares, lists and drops tables (ADR 50). Thread-safe.
 ///
 /// A vShard accepts only a higher revision than its own. The next revision is first proposed to one
 /// vShard, the arbiter, which makes that a compare-and-set. Only a revision that has been read back

@@ -1,4 +1,4 @@
-/// The events that a node records for operators, and their file (ADR 78).
+/// The events that a node records for operators, and their file (ADR 55).
 @NullMarked
 package dev.quorate.internal.admin.events;
 

@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// Carries admin requests over the links, and executes those of other nodes (ADR 56). Methods
+/// Carries admin requests over the links, and executes those of other nodes (ADR 44). Methods
 /// block; thread-safe.
 public final class AdminPeers implements AutoCloseable {
     /// For reads that can do without a node.

@@ -25,7 +25,7 @@ import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /// HTTP server of the admin interface: a listener for this machine, one with TLS for other hosts,
-/// or both (ADR 64). Thread-safe; each request runs on its own virtual thread.
+/// or both (ADR 44). Thread-safe; each request runs on its own virtual thread.
 public final class AdminServer implements AutoCloseable {
     /// The limit of a request's body, and that of its headers.
     static final int REQUEST_BYTES_MAX = 16 * 1024;

@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Sends a request to the node that `?node=` names, or to the one that its route needs (ADR 56).
+/// Sends a request to the node that `?node=` names, or to the one that its route needs (ADR 44).
 /// The routes of this node get all other requests.
 public final class ForwardingService implements HttpService {
     /// The query parameter that names the node to answer.

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Guesses the first key of a procedure from its message, so that the call goes to that key's
-/// leader (ADR 104). Now and then a node names the key of a call; the value of the message that
+/// leader (ADR 107). Now and then a node names the key of a call; the value of the message that
 /// occurs in it gives the rule for later calls. A wrong guess costs only time.
 final class ProcedureRoutes {
     private static final long REFRESH_NANOS = ClientTime.SECOND_NANOS;

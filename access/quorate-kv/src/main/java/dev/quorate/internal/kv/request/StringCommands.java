@@ -152,7 +152,7 @@ public final class StringCommands {
                             .doc("1.0.0", "O(N)", "Returns the values of several keys.")
                             .differs(
                                     "From 4,096 keys on, it locks their slots only to open"
-                                        + " [views](adr/0091-reads-on-views.md), and counts among"
+                                        + " [views](adr/0046-redis-transactions.md), and counts among"
                                         + " the node's queries.")
                             .runs(in -> new Ask(new KvQuery.GetMany(in.from(1)))),
                     STRING.write("mset", -3, DENYOOM)

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Executes `MGET`, `EXISTS` and `TOUCH` of many keys on views, so that writers wait only while the
-/// views open (ADR 91). Thread-safe.
+/// views open (ADR 46). Thread-safe.
 ///
 /// ```
 /// read locks ─ a key expires between the groups' times ─► write locks ─► reply

@@ -205,7 +205,7 @@ public class ClientRegistry {
     }
 
     /// The event that ends a connection after its pending replies, so that its client uses another
-    /// node (ADR 98).
+    /// node (ADR 72).
     ///
     /// @param isForAll otherwise it ends only the connections of subscribers and blocked clients
     public record Eviction(String cause, boolean isForAll) {}

@@ -93,7 +93,7 @@ final class Probes {
                         + ", but other nodes can";
     }
 
-    /// Why clients should leave a node (ADR 98). Neither an election nor a fault that the other
+    /// Why clients should leave a node (ADR 72). Neither an election nor a fault that the other
     /// nodes are known to share is a reason.
     ///
     /// @param reports of the nodes that have answered, this node's first

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// Holds back the writes that would enlarge a service over its budget (ADR 69). Thread-safe.
+/// Holds back the writes that would enlarge a service over its budget (ADR 41). Thread-safe.
 public record BudgetGate(ServiceBudget budget, Shards shards, Scheduler scheduler) {
     /// Sends a command. While its service is over the budget, first asks a replica whether the
     /// command would enlarge it.

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Decides which services are too large on this node, publishes that in group 0, and follows what
-/// the other nodes publish (ADR 69). Thread-safe.
+/// the other nodes publish (ADR 41). Thread-safe.
 public final class ServiceBudget {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceBudget.class);
     private static final long POLL_NANOS = 100_000_000;

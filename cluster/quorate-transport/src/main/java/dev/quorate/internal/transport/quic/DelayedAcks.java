@@ -7,7 +7,7 @@ import io.netty.channel.socket.DatagramPacket;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Acknowledges small packets together, as TCP does (ADR 58).
+/// Acknowledges small packets together, as TCP does (ADR 29).
 ///
 /// A link has one connection for each direction, so no ACK can accompany a reply: each costs a
 /// packet, and wakes the sender. The QUIC codec delivers data as soon as it has a packet, but sends

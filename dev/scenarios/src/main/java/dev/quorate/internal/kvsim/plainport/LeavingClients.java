@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Clients leave a node that is cut off or whose disk hangs, and no other one (ADR 98).
+/// Clients leave a node that is cut off or whose disk hangs, and no other one (ADR 72).
 public final class LeavingClients extends PlainPortStore {
     /// For the detection, and the deadline of a request.
     private static final Duration LEFT = Duration.ofSeconds(20);

@@ -3,7 +3,7 @@
 ///
 /// Start with [dev.quorate.internal.backups.jobs.BackupJobs]; the cut is made by
 /// [dev.quorate.internal.node.BackupCut]. The archive is written by `SegmentArchive`; see
-/// `docs/adr/0092-archive-segments.md`.
+/// `docs/adr/0092-archive.md`.
 ///
 /// Together they give point-in-time recovery: base backups, and continuous archiving. The archive
 /// has changed rows, not log entries, so it can be restored into other groups.

@@ -20,7 +20,7 @@ import org.apache.lucene.store.IndexInput;
 import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
-/// The files of one index, of which Lucene gets only verified bytes (ADR 62). A file is compared
+/// The files of one index, of which Lucene gets only verified bytes (ADR 50). A file is compared
 /// with its checksum when it is first opened; that gives the checksums by which a [VerifiedInput]
 /// verifies each block that it reads later. Thread-safe.
 ///

@@ -1,6 +1,6 @@
 package dev.quorate.internal.rows.engine;
 
-/// Decides when RocksDB collects the garbage in its blob files, and how much at a time (ADR 89).
+/// Decides when RocksDB collects the garbage in its blob files, and how much at a time (ADR 52).
 ///
 /// RocksDB's collection copies the values of the oldest files, whether these have garbage or not,
 /// in each compaction that passes their keys. Left on, it would copy a fixed share of all values

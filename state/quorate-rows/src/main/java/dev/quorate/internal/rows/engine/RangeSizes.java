@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The sizes of ranges of rows (ADR 99). A scan measures a range. It is repeated once the writes
+/// The sizes of ranges of rows (ADR 26). A scan measures a range. It is repeated once the writes
 /// since then could have added a half or removed a third. Thread-safe.
 final class RangeSizes {
     /// Work of one scan, and of one call of [#of], in bytes.

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One group's access to the engine that it shares with other groups, through a write-back
 /// [RowCache]: a call of the engine costs far more than a look into a table, and a row that changes
-/// often is written once (ADR 58).
+/// often is written once (ADR 29).
 ///
 /// Changes reach the engine together, in one atomic write, before a [View], a flush, or when they
 /// are large: since nothing is durable before [#flush], a crash loses no more than without the

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a [Cell#PAGED_STRING] (ADR 90). Each has one page, without the zeros at its end; a
+/// The rows of a [Cell#PAGED_STRING] (ADR 52). Each has one page, without the zeros at its end; a
 /// page of zeros has no row. Nothing is stored behind the end of the string, so it grows by zeros
 /// without a write.
 ///

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 
 /// The queries of one call of a snapshot body. If the body computes for so long that writers would
-/// time out, its next run gets them prefetched, and needs no locks (ADR 67). Thread-safe.
+/// time out, its next run gets them prefetched, and needs no locks (ADR 45). Thread-safe.
 final class RecordedReads {
     /// Locks that are held for this long end well before the default deadline of writers.
     private static final long LOCKED_NANOS_MAX = 3_500_000_000L;

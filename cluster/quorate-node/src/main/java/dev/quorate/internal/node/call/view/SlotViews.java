@@ -25,7 +25,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
-/// Views of the rows of some slots at one moment, for one reader (ADR 91). The slots are locked
+/// Views of the rows of some slots at one moment, for one reader (ADR 46). The slots are locked
 /// only while the views open. Unlike a [SharedSnapshot], it has the log times of its locks, by
 /// which keys expire. Thread-safe.
 public final class SlotViews implements AutoCloseable {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Takes the snapshots of a node, one at a time and with pauses. Each serves all callers that wait
 /// when it has its locks. A slow body moves to a queue of its own, together with later calls of the
-/// same code, so that other callers wait neither for its retries nor for its pause (ADR 67).
+/// same code, so that other callers wait neither for its retries nor for its pause (ADR 45).
 /// Thread-safe.
 public final class SnapshotQueue {
     /// Further callers wait for the next snapshot: many bodies together would outlast the locks, in

@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
@@ -15,6 +17,14 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /// The pages in `docs/reference` list the settings and commands of the code.
 class ReferencePagesTest {
+    /// The page explains the options with these descriptions once.
+    private static final Set<String> COMMON =
+            Set.of(
+                    "table (default) or json.",
+                    "Directory of a dev cluster, or of one node.",
+                    "Admin address of a node; several with commas. Also: QUORATE_ADMIN.",
+                    "Does not ask on a terminal.");
+
     @Test
     void pageListsAllSettings() throws IOException {
         Map<String, List<SettingKey>> byPrefix = new TreeMap<>();
@@ -70,6 +80,15 @@ class ReferencePagesTest {
         List<ArgSpec> arguments = new ArrayList<>(spec.positionalParameters());
         arguments.addAll(options.values());
         arguments.removeIf(ArgSpec::hidden);
+        List<ArgSpec> common =
+                arguments.stream().filter(one -> COMMON.contains(text(one.description()))).toList();
+        arguments.removeAll(common);
+        if (!common.isEmpty()) {
+            section.paragraph(
+                    common.stream()
+                            .map(one -> code(((OptionSpec) one).longestName()))
+                            .collect(Collectors.joining(", ", "Takes ", ".")));
+        }
         if (!arguments.isEmpty()) {
             section.table("argument", "meaning");
         }

@@ -30,6 +30,8 @@ class JavaExcerptsTest {
                 List.of(
                         "README.md",
                         "docs/embedding.md",
+                        "docs/services.md",
+                        "docs/tables.md",
                         "docs/engines.md",
                         "docs/client.md",
                         "docs/entities.md",

@@ -1,4 +1,4 @@
-/// The short examples of `docs/embedding.md`.
+/// The short examples of the manual.
 @NullMarked
 package dev.quorate.examples.manual;
 

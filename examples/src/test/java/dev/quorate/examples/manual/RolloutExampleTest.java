@@ -13,7 +13,7 @@ import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The rehearsal of a rollout, for the section "Tests" in `docs/embedding.md`.
+/// The rehearsal of a rollout, for the section "Tests" in `docs/services.md`.
 class RolloutExampleTest {
     record Pay(long amount) {}
 

@@ -9,7 +9,7 @@ import dev.quorate.sim.StateMachineContract;
 import dev.quorate.types.Bytes;
 import java.util.List;
 
-/// The examples of the section "Tests" in `docs/embedding.md` and `docs/transactions.md`.
+/// The examples of the section "Tests" in `docs/services.md`.
 final class TestKitExamples {
     private TestKitExamples() {}
 

@@ -18,8 +18,8 @@ import java.util.List;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// The secret that admits nodes to a cluster (rule F3 of ADR 2). It is as powerful as the CA's
-/// key. Immutable; it gives out only proofs.
+/// The secret that admits nodes to a cluster (rule F3 of ADR 2). It is as powerful as the CA's key.
+/// Immutable; it gives out only proofs.
 public final class ClusterSecret {
     /// Fewest characters of a secret.
     public static final int LENGTH_MIN = 32;

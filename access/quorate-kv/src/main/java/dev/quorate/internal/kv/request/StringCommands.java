@@ -152,8 +152,8 @@ public final class StringCommands {
                             .doc("1.0.0", "O(N)", "Returns the values of several keys.")
                             .differs(
                                     "From 4,096 keys on, it locks their slots only to open"
-                                        + " [views](adr/0046-redis-transactions.md), and counts among"
-                                        + " the node's queries.")
+                                            + " [views](adr/0046-redis-transactions.md), and counts"
+                                            + " among the node's queries.")
                             .runs(in -> new Ask(new KvQuery.GetMany(in.from(1)))),
                     STRING.write("mset", -3, DENYOOM)
                             .keys(new KeySpec.Range(1, -1, 2))

@@ -9,8 +9,10 @@ import dev.quorate.types.BytesWriter;
 import dev.quorate.types.KeySlot;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -26,6 +28,11 @@ public final class KeyHistory {
 
     /// Memory for the changes of arrived vShards, as a multiple of that for the group's own.
     private static final int ARRIVED_FACTOR = 4;
+
+    private static final int HIDDEN_MAX = 1_024;
+
+    /// By key, the changes that are forgotten, but not yet removed.
+    private final Map<Bytes, Predicate<Change>> hidden = new HashMap<>();
 
     private final int bytesMax;
     private final ChangeHistory recent;
@@ -85,6 +92,23 @@ public final class KeyHistory {
         ofAnyKey = notice;
     }
 
+    /// Removes some changes of a key, as if they had never happened. That takes a pass over all
+    /// changes, so it waits for further keys until someone could see them.
+    public void forget(Bytes key, Predicate<Change> isForgotten) {
+        hidden.merge(key, isForgotten, Predicate::or);
+        if (hidden.size() >= HIDDEN_MAX) {
+            removeHidden();
+        }
+    }
+
+    /// Removes the changes that are forgotten by their key.
+    public void removeHidden() {
+        if (!hidden.isEmpty()) {
+            forget(change -> hidden.getOrDefault(change.key(), _ -> false).test(change));
+            hidden.clear();
+        }
+    }
+
     /// Removes some changes, as if they had never happened.
     public void forget(Predicate<Change> isForgotten) {
         recent.forget(isForgotten);
@@ -105,6 +129,9 @@ public final class KeyHistory {
 
     /// @param withNotice whether to report that of [#addForAnyKey]
     WatchReply next(Bytes key, WatchRequest request, long applied, boolean withNotice) {
+        if (hidden.containsKey(key)) {
+            removeHidden();
+        }
         long fingerprint = DroppedChanges.fingerprint(key);
         VShardId vshard = new VShardId(DroppedChanges.vshardOf(fingerprint));
         ShardArrival arrival = arrivals.get(vshard);
@@ -163,6 +190,7 @@ public final class KeyHistory {
 
     /// Like [#next], for all keys and a position in this group's log.
     WatchReply nextOfGroup(WatchRequest request, long applied, boolean withNotice) {
+        removeHidden();
         return request.index() < recent.begins()
                 ? compacted(request.epoch(), recent.begins())
                 : reply(recent.kept(request.index()), request, applied, withNotice);
@@ -233,6 +261,7 @@ public final class KeyHistory {
             if (!isFirst && !isLast) {
                 return Bytes.EMPTY;
             }
+            removeHidden();
             List<EpochChanges> epochs = new ArrayList<>();
             ShardArrival arrival = arrivals.get(vshard);
             long firstIndex = 0;
@@ -355,6 +384,7 @@ public final class KeyHistory {
 
     /// Appends everything that a watch needs to continue after a restart.
     public void write(BytesWriter out) {
+        removeHidden();
         writeRest(out.i32(share).i64(recent.begins()));
         ChangeReport.write(recent.kept(0), out);
     }

@@ -11,7 +11,6 @@ import dev.quorate.types.BytesWriter;
 import dev.quorate.types.VShardId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -289,35 +288,28 @@ public final class KeyChanges {
         changes.written(writtenIndex, stampMicros);
         events.written(writtenIndex, stampMicros);
         messages.written(writtenIndex, stampMicros);
-        List<Change> erasures =
-                entities.unwritten.isEmpty()
-                        ? List.of()
-                        : entities.unwritten.stream()
-                                .filter(one ->
-                                        one.index() <= writtenIndex
-                                                && EventContent.isErasure(one.content()))
-                                .toList();
-        entities.written(writtenIndex, stampMicros);
-        if (!erasures.isEmpty()) {
-            forgetBefore(erasures);
+        for (Change change : entities.unwritten) {
+            if (change.index() <= writtenIndex && EventContent.isErasure(change.content())) {
+                forgetBefore(change);
+            }
         }
+        entities.written(writtenIndex, stampMicros);
     }
 
     /// A watch from an old position must not get the messages of an erased entity (rule V11).
-    private void forgetBefore(List<Change> erasures) {
-        Map<Bytes, List<Change>> byKey =
-                erasures.stream().collect(Collectors.groupingBy(Change::key));
-        entityHistory.forget(event ->
-                byKey.getOrDefault(event.key(), List.of()).stream()
-                        .anyMatch(erasure ->
-                                event.stampMicros() <= erasure.stampMicros()
-                                        && !EventContent.isErasure(event.content())
-                                        && EventContent.typeOf(event.content())
-                                                .equals(EventContent.typeOf(erasure.content()))));
+    private void forgetBefore(Change erasure) {
+        entityHistory.forget(
+                erasure.key(),
+                event ->
+                        event.stampMicros() <= erasure.stampMicros()
+                                && !EventContent.isErasure(event.content())
+                                && EventContent.typeOf(event.content())
+                                        .equals(EventContent.typeOf(erasure.content())));
     }
 
     /// Drops the events of erasures, which have their keys.
     public void forgetErasures() {
+        entityHistory.removeHidden();
         entityHistory.forget(event -> EventContent.isErasure(event.content()));
     }
 

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.internal.entity.wire.EntityRequest;
 import dev.quorate.internal.entity.wire.EventContent;
+import dev.quorate.internal.service.ChangeReport;
+import dev.quorate.internal.service.WatchReply;
+import dev.quorate.internal.service.WatchRequest;
 import dev.quorate.types.Bytes;
 import dev.quorate.types.BytesWriter;
 import org.junit.jupiter.api.Test;
@@ -32,6 +35,21 @@ class ErasedEventsTest {
         BytesWriter out = new BytesWriter();
         changes.write(out);
         return out.finish().toUtf8();
+    }
+
+    @Test
+    void aWatchFromAnOldPositionGetsOnlyTheErasure() {
+        write("ticket", "ada", "applied");
+        report("ada", EventContent.erased("ticket", index));
+        changes.written(index);
+
+        WatchReply reply =
+                changes.ofEntities()
+                        .next(Bytes.utf8("ada"), new WatchRequest(0, 0, 0, false), index);
+
+        assertThat(((ChangeReport.Changes) reply.report()).changes())
+                .singleElement()
+                .matches(one -> EventContent.isErasure(one.content()));
     }
 
     @Test

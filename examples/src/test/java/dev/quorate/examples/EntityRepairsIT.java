@@ -47,7 +47,13 @@ class EntityRepairsIT {
         HIGH
     }
 
-    record Owner(String name) {}
+    record Owner(String name, List<Visit> visits) {
+        Owner(String name) {
+            this(name, List.of());
+        }
+    }
+
+    record Visit(String place, int minutes) {}
 
     record Ticket(Priority priority, Owner owner, BigDecimal cost, long edits) {}
 
@@ -146,7 +152,7 @@ class EntityRepairsIT {
                 .hasSize(2)
                 .allMatch(line -> line.contains("\"cost\":1.50"));
         assertThat(entity(1, "--where", "owner.nme=x"))
-                .contains("no field \"owner.nme\", only [name]");
+                .contains("no field \"owner.nme\", only [name, visits]");
         assertThat(entity(1, "--patch", "{\"prio\":1}", "--prefix", "none"))
                 .contains("no field \"prio\"");
         assertThat(entity(1, "--patch", "{\"priority\":\"High\"}"))
@@ -154,6 +160,8 @@ class EntityRepairsIT {
         ticket("acme/1").ask(new Edit());
         assertThat(entity(1, "acme/1", "--patch", "{\"edits\":null}"))
                 .contains("edits cannot be null");
+        assertThat(entity(1, "acme/1", "--patch", "{\"owner\":{\"visits\":[{\"place\":\"x\"}]}}"))
+                .contains("owner.visits.0.minutes cannot be null or missing");
         entity(0, "acme/1", "--patch", "{\"edits\":0}");
         assertThat(entity(0, "acme/1", "--patch", "{\"priority\":\"HIGH\"}", "--dry-run"))
                 .contains("acme/1: priority: \"LOW\" -> \"HIGH\"");

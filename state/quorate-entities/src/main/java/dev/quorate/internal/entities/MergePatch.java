@@ -13,9 +13,10 @@ import dev.quorate.types.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -55,7 +56,7 @@ record MergePatch(PatchResult result, Bytes next) {
         String fault =
                 old.isBinary()
                         ? "the stored value is no JSON"
-                        : faultOf(handlers, type, request, next, stored);
+                        : faultOf(handlers, type, old, merged, next, stored);
         return fault.isEmpty()
                 ? new MergePatch(new PatchResult(Status.PATCHED, revision, differences), next)
                 : ended(Status.INVALID, revision, List.of(Handlers.shortened(fault)));
@@ -109,28 +110,46 @@ record MergePatch(PatchResult result, Bytes next) {
                 : text;
     }
 
-    /// Empty unless the patch removes a field of a primitive type, which would be read as 0 or
-    /// false.
-    private static String zeroed(JsonNode patch, JsonNode read) {
-        for (Map.Entry<String, JsonNode> member : patch.properties()) {
-            JsonNode value = read.path(member.getKey());
-            String fault =
-                    member.getValue().isNull() && (value.isNumber() || value.isBoolean())
-                            ? "%s cannot be null, and would be read as %s"
-                                    .formatted(member.getKey(), value)
-                            : zeroed(member.getValue(), value);
-            if (!fault.isEmpty()) {
-                return fault;
-            }
+    /// Empty unless the patch leaves out a field of a primitive type, which would be read as 0 or
+    /// false. A field that the old object has lacked, too, does not count.
+    private static String zeroed(String path, JsonNode old, JsonNode merged, JsonNode read) {
+        if (merged.isMissingNode() || merged.isNull()) {
+            return read.isNumber() || read.isBoolean()
+                    ? "%s cannot be null or missing, and would be read as %s".formatted(path, read)
+                    : "";
         }
-        return "";
+        Stream<String> faults =
+                merged.isArray()
+                        ? IntStream.range(0, merged.size())
+                                .filter(i ->
+                                        read.path(i)
+                                                .propertyNames()
+                                                .containsAll(merged.get(i).propertyNames()))
+                                .mapToObj(i ->
+                                        zeroed(
+                                                path + "." + i,
+                                                old.path(i),
+                                                merged.get(i),
+                                                read.path(i)))
+                        : read.propertyNames().stream()
+                                .filter(name ->
+                                        !old.isObject()
+                                                || !old.path(name).equals(merged.path(name)))
+                                .map(name ->
+                                        zeroed(
+                                                path + "." + name,
+                                                old.path(name),
+                                                merged.path(name),
+                                                read.path(name)));
+        return faults.filter(fault -> !fault.isEmpty()).findFirst().orElse("");
     }
 
     /// Empty if a handler could have stored the value.
     private static String faultOf(
             Handlers handlers,
             EntityType type,
-            EntityRequest.Patch request,
+            JsonNode old,
+            JsonNode merged,
             Bytes next,
             Bytes stored) {
         try {
@@ -140,7 +159,7 @@ record MergePatch(PatchResult result, Bytes next) {
             }
             JsonNode read = ExactJson.ofStored(type.value().encodeVerified(value));
             handlers.tables().requireFit(type.name(), "", null, value, () -> stored);
-            return zeroed(ExactJson.parse(request.patch()), read);
+            return zeroed("value", old, merged, read);
         } catch (UnknownCommand | EntityException invalid) {
             return invalid.getCause() instanceof ReadBack.Altered altered
                     ? "its classes would store something else at " + altered.path

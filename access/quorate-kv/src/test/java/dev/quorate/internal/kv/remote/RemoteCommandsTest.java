@@ -197,7 +197,7 @@ class RemoteCommandsTest {
                 Q.WRITE lock bad Long 1 | UNKNOWN_TYPE
                 Q.WRITE stock:x bad Long 1 | UNKNOWN_TYPE
                 Q.WRITE stock bad java.lang.Long 1 | UNKNOWN_MESSAGE
-                Q.WRITE stock bad Long 1 SOON | MALFORMED an option must be ID or SERIES or ONCE or KEEP or TIMEOUT, not 'SOON'
+                Q.WRITE stock bad Long 1 SOON | MALFORMED an option must be ID or SERIES or ONCE or KEEP or TIMEOUT or TRACE, not 'SOON'
                 Q.WRITE stock bad Long 1 KEEP 5000 | MALFORMED KEEP needs ONCE
                 Q.WRITE stock bad Long 1 ONCE k KEEP 5 | MALFORMED KEEP must be an integer from 1000
                 Q.WRITE stock bad Long 1 ID a | MALFORMED the expiry is missing

@@ -334,7 +334,7 @@ class StarterTest {
 
     private static double meter(ConfigurableApplicationContext application, String name) {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
-        application.getBean(MeterBinder.class).bindTo(registry);
+        application.getBean("quorateClientMetrics", MeterBinder.class).bindTo(registry);
         return registry.get(name).meters().stream()
                 .mapToDouble(meter -> meter.measure().iterator().next().getValue())
                 .sum();
@@ -454,7 +454,7 @@ class StarterTest {
             await().atMost(LIMIT).until(() -> health(one), "UP"::equals);
         }
         assertThat(meter(client, "quorate.client.calls")).isPositive();
-        assertThat(node.getBean(MeterBinder.class)).isInstanceOf(NodeMetrics.class);
+        assertThat(node.getBean("quorateMetrics")).isInstanceOf(NodeMetrics.class);
     }
 
     @Test
